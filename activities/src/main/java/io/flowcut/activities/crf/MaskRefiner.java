@@ -41,11 +41,29 @@ public final class MaskRefiner {
 
     private final CrfConfig config;
     private final DenseCrf crf;
-    private final ColourMeter colourMeter = new ColourMeter();
 
     public MaskRefiner(CrfConfig config) {
         this.config = config;
         crf = new DenseCrf(config, REACH);
+    }
+
+    /**
+     * The settings for masks whose cells are a few pixels wide. Those of the paper are made to move a border by a whole token; kernels
+     * that reach half as far give these masks as good a border in less time.
+     */
+    public static CrfConfig forFineMasks(CrfConfig config) {
+        return new CrfConfig(
+                config.enabled(),
+                config.iterations(),
+                config.confidence(),
+                config.gaussianSxy(),
+                config.gaussianCompat() / 2,
+                config.bilateralSxy() / 2,
+                2 * config.bilateralSrgb(),
+                config.bilateralCompat(),
+                config.minIou(),
+                config.maxSide(),
+                config.minScore());
     }
 
     /** Bytes that refining the masks of a frame takes at most, with the frame itself. */
@@ -139,7 +157,6 @@ public final class MaskRefiner {
     }
 
     private List<FrameMask> measure(RgbImage frame, int[] owner, List<Candidate> candidates) {
-        byte[] lab = colourMeter.lab(frame);
         List<FrameMask> masks = new ArrayList<>(candidates.size());
         for (int index = 0; index < candidates.size(); index++) {
             byte[] pixels = new byte[owner.length];
@@ -149,7 +166,7 @@ public final class MaskRefiner {
             BinaryMask mask = new BinaryMask(frame.width(), frame.height(), pixels);
             if (mask.area() > 0) {
                 CoarseMask source = candidates.get(index).source();
-                ColourHistogram colours = ColourMeter.process(lab, mask);
+                ColourHistogram colours = ColourMeter.process(frame, mask);
                 masks.add(new FrameMask(Rle.encode(mask), source.score(), colours));
             }
         }

@@ -4,7 +4,8 @@ import io.flowcut.activities.layers.Tensor;
 import io.flowcut.activities.model.ModelCache;
 import io.flowcut.activities.model.ModelCard;
 import io.flowcut.activities.model.ModelFolder;
-import io.flowcut.activities.pretrained.sam.Proposals;
+import io.flowcut.activities.pretrained.sam.Prompt;
+import io.flowcut.activities.pretrained.sam.Proposal;
 import io.flowcut.activities.step.StepStoppedException;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.error.ErrorType;
@@ -281,13 +282,12 @@ public final class ModelRuntime implements AutoCloseable {
         }
 
         /**
-         * Asks a network for outlines what is meant in a picture.
+         * Draws what is meant in a picture, by a network for outlines.
          *
-         * @param questions asks as often as it likes; other work waits meanwhile
          * @throws FlowCutException as {@link #run}
          */
-        public <T> T draw(Tensor picture, Function<Proposals, T> questions) {
-            return shared.run(network -> network.draw(picture, questions));
+        public List<Proposal> draw(Tensor picture, List<Prompt> prompts) {
+            return shared.run(network -> network.draw(picture, prompts));
         }
 
         @Override

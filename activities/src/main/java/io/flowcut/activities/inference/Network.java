@@ -18,7 +18,8 @@ import io.flowcut.activities.model.ModelCard;
 import io.flowcut.activities.model.ModelFolder;
 import io.flowcut.activities.pretrained.PretrainedNetwork;
 import io.flowcut.activities.pretrained.sam.Picture;
-import io.flowcut.activities.pretrained.sam.Proposals;
+import io.flowcut.activities.pretrained.sam.Prompt;
+import io.flowcut.activities.pretrained.sam.Proposal;
 import io.flowcut.activities.pretrained.sam.Sam;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -27,7 +28,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -183,20 +183,20 @@ public final class Network implements AutoCloseable {
     }
 
     /**
-     * Asks a network for outlines what is meant in a picture.
+     * Draws what is meant in a picture, by a network for outlines.
      *
-     * @param picture (1, 3, 1024, 1024), normalised
-     * @param questions asks as often as it likes
+     * @param picture (1, 3, side, side), normalised
+     * @return one for each prompt
      * @throws FlowCutException as {@link #run}
      */
-    public synchronized <T> T draw(Tensor picture, Function<Proposals, T> questions) {
+    public synchronized List<Proposal> draw(Tensor picture, List<Prompt> prompts) {
         if (!(runner instanceof Outlines outlines)) {
             throw new IllegalArgumentException(folder + " draws no outlines");
         }
         try (Picture seen = outlines.sam().see(picture)) {
-            return questions.apply(prompts -> outlines.sam().propose(seen, prompts));
+            return outlines.sam().propose(seen, prompts);
         } catch (RuntimeException e) {
-            throw failure(picture + " and hints", e);
+            throw failure(picture + " and " + prompts.size() + " hints", e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.activities.crf.CrfStep;
+import io.flowcut.activities.crf.MaskRefiner;
 import io.flowcut.activities.features.FeatureExtractor;
 import io.flowcut.activities.features.FeaturesStep;
 import io.flowcut.activities.flow.CoarseFlow;
@@ -18,6 +19,7 @@ import io.flowcut.activities.prediction.PredictStep;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.workflows.config.ChunkSteps;
 import io.flowcut.workflows.config.ChunkSteps.Step;
+import io.flowcut.workflows.config.CrfConfig;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.OutlineConfig;
@@ -170,8 +172,13 @@ public final class ChunkKeys {
         return new FrameRange(0, video.frames());
     }
 
+    /** How the masks are refined. */
+    CrfConfig crf() {
+        return config.steps() == ChunkSteps.MOTION ? MaskRefiner.forFineMasks(config.crf()) : config.crf();
+    }
+
     StepKey masks(FrameRange chunk) {
-        StepKey refined = CrfStep.key(tokenMasks(chunk), config.crf());
+        StepKey refined = CrfStep.key(tokenMasks(chunk), crf());
         return config.outline().byNetwork() ? OutlineStep.key(refined, outliner) : refined;
     }
 

@@ -98,12 +98,12 @@ public final class VideoActivitiesImpl implements VideoActivities {
     public StepStats refineMasks(ChunkRequest chunk) {
         VideoInfo video = chunk.video();
         FrameRange frames = chunk.frames();
-        Lending<MaskRefiner> lending = refiners.of(chunk.config().crf());
         return ActivityBoundary.call(progress -> {
             ChunkKeys keys = new ChunkKeys(video, chunk.config(), methods);
+            Lending<MaskRefiner> lending = refiners.of(keys.crf());
             Supplier<CrfStep> refining = () -> new CrfStep(
                     video,
-                    chunk.config().crf(),
+                    keys.crf(),
                     videos.apply(video),
                     Records.open(store, keys.tokenMasks(frames)),
                     (picture, masks) -> lending.with(refiner -> refiner.process(picture, masks)));

@@ -1,5 +1,8 @@
 package io.flowcut.activities.mask;
 
+import java.util.Arrays;
+import java.util.Optional;
+
 /**
  * A mask in memory.
  *
@@ -40,6 +43,38 @@ public record BinaryMask(int width, int height, byte[] pixels) {
 
     /** Fills holes in place: 4-connected regions outside the mask that do not touch the border of the picture. */
     public void fillHoles() {
+        // What touches the border of the mask's box is open to that of the picture.
+        box().ifPresent(box -> {
+            BinaryMask part = new BinaryMask(box.width(), box.height(), box.cut(pixels, width, 1));
+            part.fillFromBorder();
+            box.paste(part.pixels, pixels, width);
+        });
+    }
+
+    /** The smallest box around the mask; none when it is empty. */
+    public Optional<Box> box() {
+        byte[] nothing = new byte[width];
+        int left = width;
+        int right = 0;
+        int top = height;
+        int bottom = 0;
+        for (int y = 0; y < height; y++) {
+            int first = Arrays.mismatch(pixels, y * width, (y + 1) * width, nothing, 0, width);
+            if (first >= 0) {
+                int end = width;
+                while (end > right && pixels[y * width + end - 1] == 0) {
+                    end--;
+                }
+                left = Math.min(left, first);
+                right = end;
+                top = Math.min(top, y);
+                bottom = y + 1;
+            }
+        }
+        return bottom == 0 ? Optional.empty() : Optional.of(new Box(left, top, right - left, bottom - top));
+    }
+
+    private void fillFromBorder() {
         int[] stack = new int[pixels.length];
         int depth = 0;
         for (int x = 0; x < width; x++) {

@@ -51,9 +51,11 @@ public final class Rle {
         byte[] pixels = mask.pixels();
         byte[] tile = new byte[Math.min(TILE, width) * height];
         RunBuilder runs = new RunBuilder(64);
-        for (int left = 0; left < width; left += TILE) {
-            int columns = Math.min(TILE, width - left);
-            for (int y = 0; y < height; y++) {
+        Box box = mask.box().orElse(new Box(0, 0, 0, 0));
+        runs.add(false, box.left() * height);
+        for (int left = box.left(); left < box.right(); left += TILE) {
+            int columns = Math.min(TILE, box.right() - left);
+            for (int y = box.top(); y < box.bottom(); y++) {
                 int row = y * width + left;
                 for (int x = 0; x < columns; x++) {
                     tile[x * height + y] = pixels[row + x];
@@ -71,6 +73,7 @@ public final class Rle {
                 start = next;
             }
         }
+        runs.add(false, (width - box.right()) * height);
         return new Rle(width, height, runs.toArray());
     }
 

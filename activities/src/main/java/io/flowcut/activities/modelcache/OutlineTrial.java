@@ -43,7 +43,7 @@ final class OutlineTrial {
                 Arrays.fill(pixels, 3 * i, 3 * i + 3, (byte) (i % 3 == 0 ? 250 : 240));
             }
         }
-        FrameMask middle = new FrameMask(Rle.encode(new BinaryMask(WIDTH, HEIGHT, disc(RADIUS * 3 / 4))), 1);
+        FrameMask middle = new FrameMask(Rle.encode(new BinaryMask(WIDTH, HEIGHT, disc(RADIUS * 5 / 6))), 1);
         FrameMasks drawn;
         try (Outliner outliner =
                 new Outliner(runtime.open(model, ModelCard.Kind.OUTLINE), new DisFlow(FlowConfig.DEFAULT))) {
@@ -52,7 +52,9 @@ final class OutlineTrial {
                             List.of(new FrameMasks(0, WIDTH, HEIGHT, List.of(middle))))
                     .get(0);
         }
-        double iou = drawn.masks().get(0).mask().iou(Rle.encode(new BinaryMask(WIDTH, HEIGHT, disc)));
+        double iou = drawn.masks().isEmpty()
+                ? 0
+                : drawn.masks().get(0).mask().iou(Rle.encode(new BinaryMask(WIDTH, HEIGHT, disc)));
         String text = String.format(Locale.ROOT, "an IoU of %.2f with a disc of which it is shown the inner part", iou);
         return iou >= LEAST_IOU ? Finding.right(text) : Finding.wrong(text);
     }

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  */
 public final class OutlineStep implements FrameStep<OutlineStep.Input> {
     /** To be raised whenever the same masks and frames give other outlines. */
-    private static final int VERSION = 2;
-    /** Frames that one look of the network serves. */
+    private static final int VERSION = 3;
+    /** Frames that vote on each other's outlines. */
     private static final int GROUP = 8;
 
     private final FrameRange frames;

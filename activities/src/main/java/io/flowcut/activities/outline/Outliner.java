@@ -2,28 +2,32 @@ package io.flowcut.activities.outline;
 
 import io.flowcut.activities.crf.ColourMeter;
 import io.flowcut.activities.flow.FlowEstimator;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.Way;
 import io.flowcut.activities.inference.ModelRuntime;
-import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Draws the outlines of objects by SAM 2.1, which is shown FlowCut's own masks. It looks at the middle one of some frames in a
- * row; from there the outlines go along the flow to the others. An object that the middle frame does not show keeps its mask.
- * Not thread-safe.
+ * Draws the outlines of objects by SAM 2.1, which is shown FlowCut's own masks. It looks at {@linkplain View views} of every
+ * second frame, and the frames near each other {@linkplain Vote vote} on the outlines of all. Not thread-safe.
  */
 public final class Outliner implements AutoCloseable {
+    /** What a drawing counts in its own frame, in the next one, and in the one after that. */
+    private static final float[] WEIGHTS = {1, 0.6f, 0.3f};
+    /** Square of the distance in pixels of the flow by which it may fail to lead back. */
+    private static final double FLOW_NOISE = 1;
+
     private final ModelRuntime.Model model;
     private final FlowEstimator flow;
     private final Drawing drawing;
-    private final ColourMeter colourMeter = new ColourMeter();
 
     /** @param model closed with this, as is the estimator */
     public Outliner(ModelRuntime.Model model, FlowEstimator flow) {
@@ -50,102 +54,107 @@ public final class Outliner implements AutoCloseable {
      * @return as many frames; each mask keeps its score
      */
     public List<FrameMasks> process(List<Optional<RgbImage>> frames, List<FrameMasks> masks) {
-        int middle = middle(masks);
-        if (middle < 0) {
-            return masks;
-        }
-        RgbImage picture = frames.get(middle).orElseThrow();
-        Outlines drawn = drawing.process(picture, masks.get(middle).masks());
         List<FrameMasks> result = new ArrayList<>(masks);
-        result.set(middle, outlined(picture, masks.get(middle), drawn));
-        for (int step : new int[] {-1, 1}) {
-            Outlines carried = drawn;
-            for (int i = middle + step;
-                    i >= 0 && i < frames.size() && frames.get(i).isPresent();
-                    i += step) {
-                RgbImage here = frames.get(i).orElseThrow();
-                RgbImage there = frames.get(i - step).orElseThrow();
-                carried = carried.carry(flow.estimate(here, there), flow.estimate(there, here));
-                result.set(i, outlined(here, masks.get(i), carried));
+        for (int first = 0; first < frames.size(); first++) {
+            List<Frame> row = new ArrayList<>();
+            for (int t = first; t < frames.size() && frames.get(t).isPresent(); t++) {
+                row.add(new Frame(frames.get(t).orElseThrow(), masks.get(t)));
+            }
+            draw(row);
+            join(row);
+            for (int t = 0; t < row.size(); t++, first++) {
+                FrameMasks given = masks.get(first);
+                List<FrameMask> outlined = outlined(row, t).stream()
+                        .map(mask -> mask.resized(given.width(), given.height()))
+                        .toList();
+                result.set(first, new FrameMasks(given.frame(), given.width(), given.height(), outlined));
             }
         }
         return result;
     }
 
-    /** The frame with masks that is nearest to the middle; -1 = none. */
-    private static int middle(List<FrameMasks> frames) {
-        int nearest = -1;
-        for (int i = 0; i < frames.size(); i++) {
-            boolean nearer =
-                    nearest < 0 || Math.abs(2 * i - frames.size() + 1) < Math.abs(2 * nearest - frames.size() + 1);
-            if (!frames.get(i).masks().isEmpty() && nearer) {
-                nearest = i;
-            }
+    /** A frame in work. */
+    private static final class Frame {
+        private final RgbImage picture;
+        /** At the size of the picture, the best first. */
+        private final List<FrameMask> masks;
+
+        private final List<Drawn> drawings = new ArrayList<>();
+        private Way toNext = Way.staying();
+        private Way toLast = Way.staying();
+
+        Frame(RgbImage picture, FrameMasks given) {
+            this.picture = picture;
+            masks = given.masks().stream()
+                    .map(mask -> mask.resized(picture.width(), picture.height()))
+                    .filter(mask -> mask.mask().area() > 0)
+                    .sorted(Comparator.comparingDouble(FrameMask::score).reversed())
+                    .toList();
         }
-        return nearest;
+
+        List<Rle> pixels() {
+            return masks.stream().map(FrameMask::mask).toList();
+        }
+
+        Way way(int step) {
+            return step > 0 ? toNext : toLast;
+        }
     }
 
-    /**
-     * The masks of a frame with the outlines of the objects that they show. Of several that show one object, the largest gets
-     * its outline; the others go when they are its pieces.
-     */
-    private FrameMasks outlined(RgbImage picture, FrameMasks masks, Outlines outlines) {
-        int width = picture.width();
-        int height = picture.height();
-        List<BinaryMask> own = masks.masks().stream()
-                .map(mask -> mask.mask().resized(width, height).decode())
-                .toList();
-        int[] shown =
-                own.stream().mapToInt(mask -> outlines.shownBy(mask.pixels())).toArray();
-        int[] largest = new int[outlines.objects().size()];
-        Arrays.fill(largest, -1);
-        for (int i = 0; i < shown.length; i++) {
-            int object = shown[i];
-            if (object >= 0
-                    && (largest[object] < 0
-                            || own.get(i).area() > own.get(largest[object]).area())) {
-                largest[object] = i;
-            }
-        }
-        // What stays as it is has its pixels; outlines share the others.
-        byte[] taken = new byte[width * height];
-        List<byte[]> drawn = new ArrayList<>();
-        for (int i = 0; i < shown.length; i++) {
-            boolean outlined = shown[i] >= 0 && largest[shown[i]] == i;
-            boolean piece = !outlined
-                    && shown[i] >= 0
-                    && outlines.objects().get(shown[i]).inPieces();
-            drawn.add(
-                    outlined
-                            ? outlines.pixels(shown[i], own.get(i).pixels())
-                            : piece ? new byte[taken.length] : own.get(i).pixels());
-            if (!outlined && !piece) {
-                add(own.get(i).pixels(), taken);
-            }
-        }
-        byte[] lab = colourMeter.lab(picture);
-        List<FrameMask> result = new ArrayList<>();
-        for (int i = 0; i < shown.length; i++) {
-            byte[] pixels = drawn.get(i);
-            if (pixels != own.get(i).pixels()) {
-                for (int pixel = 0; pixel < pixels.length; pixel++) {
-                    pixels[pixel] &= (byte) (1 - taken[pixel]);
+    /** SAM sees the first view of every second frame. The two next ones take turns, which bounds the time of a crowded frame. */
+    private void draw(List<Frame> row) {
+        for (int t = 1 - row.size() % 2; t < row.size(); t += 2) {
+            Frame frame = row.get(t);
+            List<View> views = View.of(frame.pixels());
+            for (int view : new int[] {0, 1 + t / 2 % 2}) {
+                if (view < views.size()) {
+                    frame.drawings.addAll(drawing.process(frame.picture, views.get(view)));
                 }
-                add(pixels, taken);
-            }
-            BinaryMask mask = new BinaryMask(width, height, pixels);
-            if (mask.area() > 0) {
-                result.add(new FrameMask(Rle.encode(mask), masks.masks().get(i).score(), ColourMeter.process(lab, mask))
-                        .resized(masks.width(), masks.height()));
             }
         }
-        return new FrameMasks(masks.frame(), masks.width(), masks.height(), result);
     }
 
-    private static void add(byte[] pixels, byte[] sum) {
-        for (int i = 0; i < sum.length; i++) {
-            sum[i] |= pixels[i];
+    private void join(List<Frame> row) {
+        for (int t = 1; t < row.size(); t++) {
+            FlowField forward = flow.estimate(row.get(t - 1).picture, row.get(t).picture);
+            FlowField backward = flow.estimate(row.get(t).picture, row.get(t - 1).picture);
+            row.get(t - 1).toNext = Way.of(forward, backward, FLOW_NOISE);
+            row.get(t).toLast = Way.of(backward, forward, FLOW_NOISE);
         }
+    }
+
+    private static List<FrameMask> outlined(List<Frame> row, int t) {
+        Frame frame = row.get(t);
+        List<FrameMask> outlined = new ArrayList<>();
+        List<Rle> voted = frame.masks.isEmpty() ? List.of() : vote(row, t);
+        for (int i = 0; i < voted.size(); i++) {
+            Rle mask = voted.get(i);
+            if (mask.area() > 0) {
+                outlined.add(new FrameMask(
+                        mask, frame.masks.get(i).score(), ColourMeter.process(frame.picture, mask.decode())));
+            }
+        }
+        return outlined;
+    }
+
+    private static List<Rle> vote(List<Frame> row, int t) {
+        Vote vote = new Vote(row.get(t).pixels());
+        for (int other = 0; other < row.size(); other++) {
+            int distance = Math.abs(other - t);
+            if (distance < WEIGHTS.length && !row.get(other).drawings.isEmpty()) {
+                vote.add(row.get(other).drawings, way(row, t, other), WEIGHTS[distance]);
+            }
+        }
+        return vote.finish();
+    }
+
+    private static Way way(List<Frame> row, int from, int to) {
+        if (from == to) {
+            return Way.staying();
+        }
+        int step = Integer.signum(to - from);
+        Way first = row.get(from).way(step);
+        return from + step == to ? first : first.then(way(row, from + step, to));
     }
 
     @Override

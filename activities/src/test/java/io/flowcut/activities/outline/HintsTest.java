@@ -21,7 +21,7 @@ class HintsTest {
         NativeLibraries.load();
     }
 
-    private static Rle rectangle(int left, int top, int right, int bottom) {
+    static Rle rectangle(int left, int top, int right, int bottom) {
         BinaryMask mask = BinaryMask.empty(SIDE, SIDE);
         for (int y = top; y < bottom; y++) {
             for (int x = left; x < right; x++) {
@@ -34,13 +34,15 @@ class HintsTest {
     @Test
     void pointsLieInsideTheMaskAndApart() {
         try (PlaneFilter filter = new PlaneFilter()) {
-            List<Prompt> prompts = new Hints(rectangle(40, 60, 200, 100)).prompts(filter);
-            assertThat(prompts).extracting(prompt -> prompt.labels().length).containsExactly(1, 2, 3);
-            Prompt prompt = prompts.get(2);
+            List<Prompt> prompts = new Hints(rectangle(10, 60, 110, 100)).prompts(filter);
+            assertThat(prompts).extracting(prompt -> prompt.labels().length).containsExactly(1, 3, 5);
+            assertThat(prompts.get(2).points()).endsWith(4 * 10, 4 * 60, 4 * 110, 4 * 100);
+            assertThat(prompts.get(2).labels()).endsWith(Prompt.ON, Prompt.TOP_LEFT, Prompt.BOTTOM_RIGHT);
+            Prompt prompt = prompts.get(1);
             assertThat(prompt.labels()).containsExactly(Prompt.ON, Prompt.ON, Prompt.ON);
             float[] points = prompt.points();
             for (int i = 0; i < points.length; i += 2) {
-                assertThat(points[i]).isBetween(4 * 40f, 4 * 200f);
+                assertThat(points[i]).isBetween(4 * 10f, 4 * 110f);
                 assertThat(points[i + 1]).isBetween(4 * 60f, 4 * 100f);
                 for (int k = 0; k < i; k += 2) {
                     assertThat(Math.hypot(points[i] - points[k], points[i + 1] - points[k + 1]))
@@ -57,52 +59,42 @@ class HintsTest {
         }
     }
 
-    /** What SAM may have meant: three masks, whose logits are 1, 2 and 3 inside. */
-    private static Proposal proposal(Rle... answers) {
+    /** What SAM may have meant: masks, and how sure it is of each. */
+    private static Proposal proposal(float[] scores, Rle... answers) {
         float[] masks = new float[answers.length * SIDE * SIDE];
         for (int k = 0; k < answers.length; k++) {
             byte[] answer = answers[k].decode().pixels();
             for (int i = 0; i < answer.length; i++) {
-                masks[k * answer.length + i] = answer[i] != 0 ? k + 1 : -1;
+                masks[k * answer.length + i] = answer[i] != 0 ? 1 : -1;
             }
         }
-        return new Proposal(new Tensor(new long[] {3, SIDE, SIDE}, masks), new float[] {0.9f, 0.9f, 0.8f}, 1);
+        return new Proposal(new Tensor(new long[] {answers.length, SIDE, SIDE}, masks), scores, 1);
     }
 
-    private static float at(float[] logits, int x, int y) {
-        return logits[y * SIDE + x];
-    }
-
-    @Test
-    void theAnswerThatAgreesWithTheMaskIsTaken() {
-        Proposal proposal =
-                proposal(rectangle(40, 60, 95, 100), rectangle(40, 60, 150, 100), rectangle(40, 60, 205, 100));
-        assertThat(at(
-                        new Hints(rectangle(40, 60, 200, 100))
-                                .choose(List.of(proposal))
-                                .orElseThrow(),
-                        60,
-                        80))
-                .isEqualTo(3);
-        assertThat(new Hints(rectangle(220, 200, 240, 220)).choose(List.of(proposal)))
-                .isEmpty();
+    private static Rle answer(Rle mask, Proposal proposal) {
+        return Rle.encode(
+                BinaryMask.likely(new Hints(mask).answer(List.of(proposal)).orElseThrow(), SIDE, SIDE));
     }
 
     @Test
-    void whatMovesAsOneIsOneThoughSamSeesTwo() {
-        Rle rider = rectangle(40, 20, 100, 60);
-        Rle bicycle = rectangle(40, 60, 100, 90);
-        Rle ground = rectangle(0, 90, SIDE, 200);
-        Hints both = new Hints(rectangle(40, 20, 100, 95));
-        Proposal proposal = proposal(rider, bicycle, ground);
-        float[] alone = both.choose(List.of(proposal)).orElseThrow();
-        assertThat(at(alone, 50, 40)).isPositive();
-        assertThat(at(alone, 50, 80)).isNegative();
-        assertThat(both.without(alone)).isPresent();
-        float[] joined = both.join(alone, List.of(proposal));
-        assertThat(at(joined, 50, 40)).isPositive();
-        assertThat(at(joined, 50, 80)).isPositive();
-        assertThat(at(joined, 50, 150)).isNegative();
-        assertThat(both.without(joined)).isEmpty();
+    void whatMovesAsOneIsOneThoughSamIsALittleSurerOfAPart() {
+        Rle rider = rectangle(40, 20, 100, 55);
+        Rle withBicycle = rectangle(40, 20, 100, 90);
+        assertThat(answer(rectangle(40, 20, 100, 95), proposal(new float[] {0.95f, 0.9f}, rider, withBicycle)))
+                .isEqualTo(withBicycle);
+    }
+
+    @Test
+    void aCarLosesItsSmokeWhereSamIsSureOfTheCarAlone() {
+        Rle car = rectangle(20, 20, 60, 50);
+        Rle withSmoke = rectangle(20, 20, 100, 50);
+        assertThat(answer(withSmoke, proposal(new float[] {0.97f, 0.6f}, car, withSmoke)))
+                .isEqualTo(car);
+    }
+
+    @Test
+    void theGroundBehindAMaskIsNoAnswer() {
+        Proposal ground = proposal(new float[] {1}, rectangle(0, 0, SIDE, SIDE));
+        assertThat(new Hints(rectangle(20, 20, 40, 40)).answer(List.of(ground))).isEmpty();
     }
 }

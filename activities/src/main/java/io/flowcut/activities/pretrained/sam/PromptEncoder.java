@@ -22,12 +22,10 @@ final class PromptEncoder extends Layer {
     private final Parameter noMask;
     private final MaskEncoder masks;
     private final int width;
-    private final int side;
 
     /** @param config the part of config.json that is about it */
     PromptEncoder(JsonNode config) {
         width = config.path("hidden_size").asInt();
-        side = config.path("image_size").asInt();
         places = part("shared_embedding", new PlaceEncoding(width));
         kinds = weight(
                 "point_embed.weight",
@@ -88,9 +86,10 @@ final class PromptEncoder extends Layer {
     /**
      * The tokens of prompts that have the same number of points.
      *
+     * @param side height and width of the picture
      * @return (prompts, tokens, channels)
      */
-    NDArray tokens(Pass pass, List<Prompt> prompts) {
+    NDArray tokens(Pass pass, List<Prompt> prompts, int side) {
         int points = prompts.get(0).labels().length;
         NDArray end = pass.exact(noPoint).reshape(1, 1, width).broadcast(prompts.size(), 1, width);
         if (points == 0) {

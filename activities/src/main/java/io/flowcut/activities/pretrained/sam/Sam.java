@@ -67,7 +67,7 @@ public final class Sam implements AutoCloseable {
         return config;
     }
 
-    /** Height and width of the pictures that it sees. */
+    /** Height and width of the pictures that it was trained on. */
     public int side() {
         return side;
     }
@@ -75,11 +75,13 @@ public final class Sam implements AutoCloseable {
     /**
      * Looks at a picture, which takes far longer than to draw masks in it.
      *
-     * @param picture (1, 3, side, side), less the mean and divided by the deviation of ImageNet
+     * @param picture (1, 3, S, S) with a multiple of 32 for S, less the mean and divided by the deviation of ImageNet
      */
     public Picture see(Tensor picture) {
-        if (!Arrays.equals(picture.shape(), new long[] {1, 3, side, side})) {
-            throw new IllegalArgumentException("a picture of the shape " + picture + " for a side of " + side);
+        int length = picture.length(picture.shape().length - 1);
+        if (length % (2 * SamNetwork.TOKEN) != 0
+                || !Arrays.equals(picture.shape(), new long[] {1, 3, length, length})) {
+            throw new IllegalArgumentException("a picture of the shape " + picture);
         }
         try (NDManager scope = manager.newSubManager()) {
             NDArray input = EngineArrays.create(scope, picture.values(), new Shape(picture.shape()));
@@ -93,12 +95,13 @@ public final class Sam implements AutoCloseable {
 
     /** What each of the prompts means in a picture, in their order. */
     public List<Proposal> propose(Picture seen, List<Prompt> prompts) {
+        int length = SamNetwork.TOKEN * SamNetwork.side(seen.features());
         Map<Kind, List<Integer>> kinds = new LinkedHashMap<>();
         for (int i = 0; i < prompts.size(); i++) {
             Prompt prompt = prompts.get(i);
-            int known = prompt.mask().map(mask -> mask.length).orElse(side * side / 16);
-            if (known != side * side / 16) {
-                throw new IllegalArgumentException("a mask of " + known + " numbers for a side of " + side);
+            int known = prompt.mask().map(mask -> mask.length).orElse(length * length / 16);
+            if (known != length * length / 16) {
+                throw new IllegalArgumentException("a mask of " + known + " numbers for a side of " + length);
             }
             Kind kind = new Kind(prompt.labels().length, prompt.mask().isPresent());
             kinds.computeIfAbsent(kind, key -> new ArrayList<>()).add(i);

@@ -14,6 +14,9 @@ import java.util.List;
  * memory of earlier frames are left out.
  */
 final class SamNetwork extends Layer {
+    /** Pixels along the side of a token of the coarse picture. */
+    static final int TOKEN = 16;
+
     private final HieraBackbone backbone;
     private final FeaturePyramid pyramid;
     private final Parameter noMemory;
@@ -49,7 +52,8 @@ final class SamNetwork extends Layer {
     /** @param asked with the same number of points, and either all or none with a mask */
     Drawn draw(Pass pass, Features picture, List<Prompt> asked) {
         int side = side(picture);
-        return decoder.process(pass, picture, prompts.tokens(pass, asked), prompts.masks(pass, asked, side));
+        return decoder.process(
+                pass, picture, prompts.tokens(pass, asked, TOKEN * side), prompts.masks(pass, asked, side));
     }
 
     /** Height and width of the coarse picture. */
