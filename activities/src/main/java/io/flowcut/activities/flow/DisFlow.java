@@ -2,6 +2,9 @@ package io.flowcut.activities.flow;
 
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
@@ -18,6 +21,8 @@ public final class DisFlow implements FlowEstimator {
     /** OpenCV's pyramid needs this many pixels on the shorter side; smaller pictures get a border. */
     private static final int SMALLEST_SIDE = 16;
 
+    private static final int KEPT_PICTURES = 4;
+
     private static final int FINE_PATCH = 4;
     private static final int FINE_STRIDE = 3;
     private static final int FINE_DESCENTS = 12;
@@ -27,8 +32,10 @@ public final class DisFlow implements FlowEstimator {
     private final DISOpticalFlow estimator;
     private final Mat colour = new Mat();
     private final Mat grey = new Mat();
-    private final Mat from = new Mat();
-    private final Mat to = new Mat();
+    /** The pictures that were used last, the latest first: a frame is in four pairs. */
+    private final Deque<Prepared> recent = new ArrayDeque<>();
+
+    private record Prepared(RgbImage picture, Mat grey) {}
 
     public DisFlow(FlowConfig config) {
         this(config, false);
@@ -54,7 +61,7 @@ public final class DisFlow implements FlowEstimator {
         }
     }
 
-    /** Flow between two pictures of the same size, in pixels of the (perhaps reduced) field. */
+    /** Flow between two pictures of the same size, in pixels of the (perhaps reduced) field. Their pixels must not change. */
     @Override
     public FlowField estimate(RgbImage fromPicture, RgbImage toPicture) {
         int width = fromPicture.width();
@@ -69,13 +76,29 @@ public final class DisFlow implements FlowEstimator {
         // OpenCV cuts a picture into as many stripes as it has threads, and the result depends on their number.
         // Frames are worked on side by side instead.
         opencv_core.setNumThreads(1);
-        prepare(fromPicture, reducedWidth, reducedHeight, from);
-        prepare(toPicture, reducedWidth, reducedHeight, to);
+        Mat from = prepared(fromPicture, reducedWidth, reducedHeight);
+        Mat to = prepared(toPicture, reducedWidth, reducedHeight);
         // A new Mat each time: OpenCV starts from what an old one of the same size holds.
         try (Mat flow = new Mat()) {
             estimator.calc(from, to, flow);
             return new FlowField(reducedWidth, reducedHeight, vectors(flow, reducedWidth, reducedHeight));
         }
+    }
+
+    private Mat prepared(RgbImage picture, int width, int height) {
+        for (Iterator<Prepared> kept = recent.iterator(); kept.hasNext(); ) {
+            Prepared one = kept.next();
+            if (one.picture().pixels() == picture.pixels()) {
+                kept.remove();
+                recent.addFirst(one);
+                return one.grey();
+            }
+        }
+        Mat target =
+                recent.size() < KEPT_PICTURES ? new Mat() : recent.removeLast().grey();
+        prepare(picture, width, height, target);
+        recent.addFirst(new Prepared(picture, target));
+        return target;
     }
 
     private void prepare(RgbImage picture, int width, int height, Mat target) {
@@ -121,7 +144,6 @@ public final class DisFlow implements FlowEstimator {
         estimator.close();
         colour.close();
         grey.close();
-        from.close();
-        to.close();
+        recent.forEach(one -> one.grey().close());
     }
 }

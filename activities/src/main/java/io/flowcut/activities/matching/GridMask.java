@@ -1,6 +1,7 @@
 package io.flowcut.activities.matching;
 
 import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Rle;
 import java.util.Optional;
 
@@ -34,9 +35,9 @@ record GridMask(int width, int height, float[] values, int area) {
         return of(width, height, values);
     }
 
-    /** The cell that holds a pixel of a frame. */
-    int cell(int pixel, int frameWidth, int frameHeight) {
-        return pixel / frameWidth * height / frameHeight * width + pixel % frameWidth * width / frameWidth;
+    /** The pixels of a frame that lie in the cells inside. */
+    Rle on(int frameWidth, int frameHeight) {
+        return Rle.encode(BinaryMask.likely(values, width, height)).resized(frameWidth, frameHeight);
     }
 
     /**

@@ -123,11 +123,10 @@ public final class TrackBuilder {
         live.forEach((tracklet, expected) -> {
             if (tracklet.last() < frames) {
                 byte[] pixels = new byte[taken.length];
-                for (int i = 0; i < pixels.length; i++) {
-                    boolean inside = expected.values()[expected.cell(i, masks.width(), masks.height())] > 0.5f;
-                    pixels[i] = (byte) (inside && taken[i] == 0 ? 1 : 0);
-                    taken[i] |= pixels[i];
-                }
+                expected.on(masks.width(), masks.height()).forEachPixel(i -> {
+                    pixels[i] = (byte) (1 - taken[i]);
+                    taken[i] = 1;
+                });
                 tracklet.guess(frames, Rle.encode(new BinaryMask(masks.width(), masks.height(), pixels)));
             }
         });

@@ -30,7 +30,7 @@ import java.util.function.Function;
 public final class VideoMatching {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    private static final int VERSION = 9;
+    private static final int VERSION = 10;
 
     /** What is added to the key for each artifact. */
     private static final String CHUNKS = ".chunks";

@@ -215,14 +215,21 @@ final class Background {
         int[] places = new int[width * height];
         double across = (double) width / grid.width();
         double down = (double) height / grid.height();
+        Homography toCells = new Homography(
+                new double[] {1 / across, 0, 0.5 / across - 0.5, 0, 1 / down, 0.5 / down - 0.5, 0, 0, 1});
+        Homography toPixels = new Homography(new double[] {across, 0, across / 2, 0, down, down / 2, 0, 0, 1});
+        double[] map = toPixels.after(way).after(toCells).values();
         for (int y = 0, i = 0; y < height; y++) {
-            double v = (y + 0.5) / down - 0.5;
-            for (int x = 0; x < width; x++, i++) {
-                double u = (x + 0.5) / across - 0.5;
-                double scale = way.scale(u, v);
-                int column = (int) Math.floor((way.x(u, v, scale) + 0.5) * across);
-                int row = (int) Math.floor((way.y(u, v, scale) + 0.5) * down);
-                places[i] = column >= 0 && row >= 0 && column < width && row < height ? row * width + column : -1;
+            double u = map[1] * y + map[2];
+            double v = map[4] * y + map[5];
+            double w = map[7] * y + map[8];
+            for (int x = 0; x < width; x++, i++, u += map[0], v += map[3], w += map[6]) {
+                double scale = 1 / w;
+                double column = u * scale;
+                double row = v * scale;
+                places[i] = column >= 0 && row >= 0 && column < width && row < height
+                        ? ((int) row) * width + (int) column
+                        : -1;
             }
         }
         return places;

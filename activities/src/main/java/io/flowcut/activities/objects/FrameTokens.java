@@ -2,6 +2,8 @@ package io.flowcut.activities.objects;
 
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -56,7 +58,7 @@ public record FrameTokens(int rows, int columns, float[] colours, float[] suppor
     /** The record of a frame: a deflated byte for each number, less the one to its left. */
     byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(bytes))) {
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes)))) {
             out.writeShort(rows);
             out.writeShort(columns);
             out.writeBoolean(look.length > 0);
@@ -91,7 +93,8 @@ public record FrameTokens(int rows, int columns, float[] colours, float[] suppor
      * @throws FlowCutException of type Storage when it is none
      */
     static FrameTokens decode(byte[] record) {
-        try (DataInputStream in = new DataInputStream(new InflaterInputStream(new ByteArrayInputStream(record)))) {
+        try (DataInputStream in = new DataInputStream(
+                new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(record))))) {
             int rows = in.readUnsignedShort();
             int columns = in.readUnsignedShort();
             float[] colours = new float[CHANNELS * rows * columns];

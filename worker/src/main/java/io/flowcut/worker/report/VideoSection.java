@@ -12,16 +12,22 @@ import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** The part of the page's data that belongs to one video. */
 final class VideoSection {
     /** Longer side of a picture on the page, in pixels. */
     private static final int MAX_SIDE = 640;
+    /** Pictures that are packed while the next one is read: nothing else is at work when the page is written. */
+    private static final int AHEAD = 3;
 
     /** A track's mask on a frame. */
     private record Overlay(int track, TrackMask mask) {}
@@ -99,12 +105,17 @@ final class VideoSection {
         List<List<Overlay>> overlays = overlaysByFrame();
         int shown = Math.min(pictures, info.frames());
         out.writeArrayFieldStart("frames");
+        Deque<CompletableFuture<String>> ahead = new ArrayDeque<>();
         for (int i = 0; i < shown; i++) {
-            int frame = (int) ((long) i * info.frames() / shown);
+            while (ahead.size() < AHEAD && i + ahead.size() < shown) {
+                RgbImage next = frames.read(frame(i + ahead.size(), shown));
+                ahead.addLast(CompletableFuture.supplyAsync(() -> picture(next)));
+            }
+            int frame = frame(i, shown);
             out.writeStartObject();
             out.writeNumberField("index", frame);
             out.writeStringField("name", frames.name(frame));
-            out.writeStringField("image", picture(frames.read(frame)));
+            out.writeStringField("image", ahead.removeFirst().join());
             out.writeArrayFieldStart("masks");
             for (Overlay overlay : overlays.get(frame)) {
                 out.writeStartArray();
@@ -116,6 +127,10 @@ final class VideoSection {
             out.writeEndObject();
         }
         out.writeEndArray();
+    }
+
+    private int frame(int picture, int shown) {
+        return (int) ((long) picture * info.frames() / shown);
     }
 
     private List<List<Overlay>> overlaysByFrame() {
@@ -136,10 +151,12 @@ final class VideoSection {
         out.writeStartArray();
         int value = 0;
         int length = 0;
+        int[] columns = new int[width];
+        Arrays.setAll(columns, x -> centre(x, width, mask.width()));
         for (int y = 0; y < height; y++) {
             int row = centre(y, height, mask.height()) * mask.width();
             for (int x = 0; x < width; x++) {
-                int pixel = mask.pixels()[row + centre(x, width, mask.width())];
+                int pixel = mask.pixels()[row + columns[x]];
                 if (pixel != value) {
                     out.writeNumber(length);
                     value = pixel;
