@@ -13,6 +13,7 @@ from PIL import Image
 from safetensors.torch import save_file
 
 import anchors
+import look
 import train_look
 import train_objectness as training
 
@@ -83,6 +84,25 @@ class Objectness(unittest.TestCase):
         hidden = 128 * training.WIDTH + 128
         self.assertEqual(2 * (hidden + 128 + 1 + hidden + 5 * (128 + 1)), out.stat().st_size)
         self.assertEqual("a\n", (self.folder / "look.bin.1.txt").read_text())
+
+    def test_anchors_of_earlier_weights_are_kept_on_request(self) -> None:
+        shipped, out = train_look.OBJECTNESS.with_name("look.bin"), self.folder / "look.bin"
+        asked = [str(self.folder / "labels"), "--out", str(out), "--epochs", "1", "--anchors"]
+        self.assertEqual(0, train_look.main([*asked, str(shipped)]))
+        self.assertNotEqual(shipped.read_bytes(), out.read_bytes())
+        self.assertEqual(shipped.read_bytes()[train_look.LOOK_BYTES:], out.read_bytes()[train_look.LOOK_BYTES:])
+        with self.assertRaisesRegex(SystemExit, "objectness.bin: not a file that"):
+            train_look.main([*asked, str(train_look.OBJECTNESS)])
+
+    def test_water_that_one_subject_has_in_its_labels_is_taken_out(self) -> None:
+        torch.manual_seed(3)
+        # An object, water and land.
+        kinds, shown = torch.randn(3, training.WIDTH), torch.arange(300) % 3
+        subjects = [look.Subject(kinds[shown] + torch.randn(300, training.WIDTH), (shown < labelled).float())
+                    for labelled in (2, 1, 1)]
+        labels = look.checked(subjects, 4)[0].labels
+        self.assertGreater(labels[shown == 0].mean(), 0.9)
+        self.assertLess(labels[shown == 1].mean(), 0.1)
 
     def test_what_is_lost_of_a_weight_is_made_up_for_by_the_next(self) -> None:
         torch.manual_seed(2)

@@ -5,7 +5,8 @@
 
 Each FOLDER is the output of flowcut label for folders of pictures. The transformer whose features it judges is that of objectness.bin, which
 stays as it is. --folds N also writes FILE.1 to FILE.N, each trained without every Nth subject, to measure by; FILE.1.txt names the subjects
-that the first one did not see. Needs requirements.txt.
+that the first one did not see. What tells objects apart takes most of the time: --anchors FILE keeps that of earlier weights. Needs
+requirements.txt.
 """
 import sys
 from pathlib import Path
@@ -14,10 +15,12 @@ import numpy as np
 import torch
 
 import anchors
+import look
 import train_objectness as transformer
 from train_objectness import BLOCKS, GROUP, PATCH, PATCHES, WIDTH
 
-HIDDEN = 128
+LOOK_BYTES = 2 * (look.HIDDEN * (WIDTH + 1) + look.HIDDEN + 1)
+ANCHOR_BYTES = 2 * (anchors.HIDDEN * (WIDTH + 1) + (anchors.PLACE + 1) * (anchors.HIDDEN + 1))
 OBJECTNESS = Path(__file__).resolve().parent.parent / "src/main/resources/model/objectness.bin"
 
 
@@ -53,17 +56,22 @@ class Stored(transformer.Backbone):
 
 
 def main(given: list[str]) -> int:
-    options = transformer.arguments(__doc__).parse_args(given)
+    parser = transformer.arguments(__doc__)
+    parser.add_argument("--anchors", type=Path, metavar="FILE", help="weights whose anchors are kept")
+    options = parser.parse_args(given)
+    if options.anchors and (not options.anchors.is_file() or options.anchors.stat().st_size != LOOK_BYTES + ANCHOR_BYTES):
+        raise SystemExit(f"{options.anchors}: not a file that train_look.py wrote")
+    kept = options.anchors.read_bytes()[LOOK_BYTES:] if options.anchors else b""
     found = transformer.videos(options.labels)
     with torch.no_grad():
         backbone = Stored(OBJECTNESS)
         seen = transformer.subjects(backbone, found)
-        scenes = anchors.scenes(backbone, found)
+        scenes = [] if kept else anchors.scenes(backbone, found)
     for path, names in transformer.trainings(options.out, options.folds, sorted(seen)):
-        shown = [video for name in names for video in seen[name]]
-        layers = transformer.train(shown, options.epochs, HIDDEN, left_out=0.2)
-        layers += anchors.train([scene for scene in scenes if scene.subjects <= set(names)])
-        path.write_bytes(b"".join(transformer.halves(layer) for layer in layers))
+        layers = look.train([look.subject(seen[name]) for name in names if seen[name]], options.epochs)
+        if not kept:
+            layers += anchors.train([scene for scene in scenes if scene.subjects <= set(names)])
+        path.write_bytes(b"".join(transformer.halves(layer) for layer in layers) + kept)
     return 0
 
 

@@ -257,12 +257,12 @@ def label(mask: Path, rows: int, columns: int) -> torch.Tensor:
     return F.interpolate(inside[None, None], (rows, columns), mode="area")[0, 0]
 
 
-def train(videos: list[Frames], epochs: int, hidden: int = HIDDEN, left_out: float = 0.5) -> list[torch.Tensor]:
+def train(videos: list[Frames], epochs: int) -> list[torch.Tensor]:
     """A hidden layer and one number a patch; each epoch sees one frame of each video."""
     torch.manual_seed(0)
     seen = torch.cat([features.flatten(0, 1) for video in videos for features, _ in video])
     mean, deviation = seen.mean(0), seen.std(0)
-    network = torch.nn.Sequential(torch.nn.Linear(WIDTH, hidden), torch.nn.ReLU(), torch.nn.Linear(hidden, 1))
+    network = torch.nn.Sequential(torch.nn.Linear(WIDTH, HIDDEN), torch.nn.ReLU(), torch.nn.Linear(HIDDEN, 1))
     optimiser = torch.optim.AdamW(network.parameters(), weight_decay=0.05)
     schedule = torch.optim.lr_scheduler.OneCycleLR(optimiser, 3e-3, total_steps=epochs * -(-len(videos) // 2))
     for _ in range(epochs):
@@ -271,7 +271,7 @@ def train(videos: list[Frames], epochs: int, hidden: int = HIDDEN, left_out: flo
             for number in pair.tolist():
                 features, label = videos[number][torch.randint(len(videos[number]), ()).item()]
                 # Whole features are left out, so that no few of them decide.
-                present = F.dropout(torch.ones(WIDTH), left_out)
+                present = F.dropout(torch.ones(WIDTH), 0.5)
                 guess = network((features - mean) / deviation * present)[..., 0]
                 sure = guess.sigmoid()
                 loss = loss + F.binary_cross_entropy_with_logits(guess, label)

@@ -151,7 +151,7 @@ public final class LookNetwork {
         int down = patches(frame.height(), frame);
         int across = patches(frame.width(), frame);
         float[] features = features(frame, down, across);
-        float[] look = Loaded.NETWORK.look().process(features);
+        float[] look = Loaded.NETWORK.look().process(VisionTransformer.normalised(features));
         for (int i = 0; i < look.length; i++) {
             look[i] = (float) (1 / (1 + Math.exp(-look[i])));
         }

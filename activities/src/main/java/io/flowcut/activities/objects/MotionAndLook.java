@@ -12,7 +12,7 @@ final class MotionAndLook {
     /** Trust in the look, in the few frames that were asked, and how sure that is at most. */
     private static final float LOOK_TRUST = 3;
 
-    private static final float SUREST_LOOK = 0.9f;
+    private static final float SUREST_LOOK = 0.7f;
 
     private final ShotGraph graph;
     /** How surely each token moves, by frame. */

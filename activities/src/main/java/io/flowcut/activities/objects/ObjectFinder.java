@@ -21,11 +21,11 @@ import java.util.function.Supplier;
 /**
  * Finds the objects of a video: {@linkplain MotionEvidence evidence} of motion and {@linkplain LookNetwork what looks like an
  * object} are {@linkplain MotionAndLook joined} over the {@linkplain ShotGraph graph} of a shot, and are outlined by the
- * {@linkplain Background background}.
+ * {@linkplain Background background} and by the {@linkplain CarriedLook look}.
  */
 public final class ObjectFinder {
     private static final String STEP = "objects";
-    private static final int VERSION = 13;
+    private static final int VERSION = 14;
 
     /** Frames of a shot that are looked at together; memory grows with them. */
     private static final int MOST_FRAMES = 240;

@@ -33,6 +33,8 @@ final class TouchingObjects {
     private static final float FAR_SHARE = 1e-3f;
     /** What a point says where it is, at least. */
     private static final float HELD = 0.01f;
+    /** Share of its score that a mask loses which stands still while another one moves. */
+    private static final double STILL = 0.25;
 
     private final int rows;
     private final int columns;
@@ -72,7 +74,9 @@ final class TouchingObjects {
         objects.removeIf(object -> points(object) < FEWEST_POINTS * most);
         List<CoarseMasks> masks = new ArrayList<>();
         for (int t = 0; t < values.length; t++) {
-            masks.add(masks(values[t], objects, t, width, height));
+            FrameTokens frame = tokens.get(t);
+            float[] moving = filter.resize(evidence.get(t).moving(), frame.columns(), frame.rows(), 1, columns, rows);
+            masks.add(new CoarseMasks(rows, columns, byMotion(masks(values[t], objects, t, width, height), moving)));
         }
         return masks;
     }
@@ -103,7 +107,7 @@ final class TouchingObjects {
         }
     }
 
-    private CoarseMasks masks(float[] values, List<List<Trajectory>> all, int frame, int width, int height) {
+    private List<CoarseMask> masks(float[] values, List<List<Trajectory>> all, int frame, int width, int height) {
         List<List<Trajectory>> objects = all.stream()
                 .map(object -> object.stream().filter(one -> one.isSeen(frame)).toList())
                 .filter(object -> !object.isEmpty())
@@ -145,7 +149,27 @@ final class TouchingObjects {
                     .filter(region -> !held[region])
                     .forEach(region -> mask(values, i -> regions[i] == region).ifPresent(masks::add));
         }
-        return new CoarseMasks(rows, columns, masks);
+        return masks;
+    }
+
+    /** Lowers the scores of masks that have less of the frame's motion than another: a sofa may look like an object as surely as a man. */
+    private List<CoarseMask> byMotion(List<CoarseMask> masks, float[] moving) {
+        double[] motion = new double[masks.size()];
+        for (int k = 0; k < motion.length; k++) {
+            byte[] inside = masks.get(k).tokens();
+            motion[k] = 1;
+            for (int i = 0; i < inside.length; i++) {
+                motion[k] += inside[i] * moving[i];
+            }
+        }
+        double most = Arrays.stream(motion).max().orElse(1);
+        return IntStream.range(0, motion.length)
+                .mapToObj(k -> new CoarseMask(
+                        rows,
+                        columns,
+                        masks.get(k).tokens(),
+                        masks.get(k).score() * (1 - STILL * (1 - Math.sqrt(motion[k] / most)))))
+                .toList();
     }
 
     /** The mask of some pixels, unless it is too small. */

@@ -208,7 +208,8 @@ final class VisionTransformer {
         }
     }
 
-    private static float[] normalised(float[] x) {
+    /** Each token with a mean of 0 and a deviation of 1. */
+    static float[] normalised(float[] x) {
         float[] normalised = new float[x.length];
         for (int from = 0; from < x.length; from += WIDTH) {
             double sum = 0;

@@ -89,7 +89,7 @@ class MotionAndLookTest {
     void whatLooksLikeAnObjectAndStandsStillIsOneBesideWhatMoves() {
         float[] squareMoves = {1, 0};
         assertThat(means(squareMoves)[1]).isLessThan(0.1);
-        assertThat(means(squareMoves, 1, 1)[1]).isGreaterThan(0.3);
+        assertThat(means(squareMoves, 1, 1)[1]).isGreaterThan(0.25);
     }
 
     @Test
