@@ -73,7 +73,8 @@ class FaultTest {
         videos = Files.createDirectories(shared.resolve("videos"));
         for (int i = 0; i < VIDEOS; i++) {
             DemoClipFolder clip = new DemoClipFolder(shared.resolve("made-" + i));
-            clip.write(new DemoClip(new DemoClip.Options(i + 1, FRAMES, 2, 160, 120)));
+            // Pictures are looked at with a fixed number of tokens along their longer side, so low ones take less time.
+            clip.write(new DemoClip(new DemoClip.Options(i + 1, FRAMES, 2, 176, 64)));
             Files.move(clip.frames(), videos.resolve("video-" + i));
         }
         Path out = shared.resolve("undisturbed");
@@ -83,6 +84,7 @@ class FaultTest {
         assertThat(run.exitCode()).as(run.err()).isZero();
         undisturbed = Outputs.labelDigests(out);
         assertThat(undisturbed).hasSize(VIDEOS * FRAMES + 2);
+        assertThat(out.resolve("annotations.json")).content().contains("\"counts\"");
     }
 
     @AfterAll

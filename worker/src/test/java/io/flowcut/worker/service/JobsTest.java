@@ -61,12 +61,12 @@ class JobsTest {
         }
     }
 
-    /** A folder of generated clips of 64x48 pixels. */
+    /** A folder of generated clips that are low, and so quick to look at. */
     private Path videos(int count, int frames) throws Exception {
         Path videos = Files.createDirectories(folder.resolve("videos"));
         for (int i = 0; i < count; i++) {
             DemoClipFolder clip = new DemoClipFolder(folder.resolve("made-" + i));
-            clip.write(new DemoClip(new DemoClip.Options(i + 1, frames, 1, 96, 64)));
+            clip.write(new DemoClip(new DemoClip.Options(i + 1, frames, 1, 160, 64)));
             Files.move(clip.frames(), videos.resolve("video-" + i));
         }
         return videos;
