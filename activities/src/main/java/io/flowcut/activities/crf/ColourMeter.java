@@ -28,7 +28,7 @@ public final class ColourMeter {
     public static ColourHistogram process(RgbImage picture, BinaryMask mask) {
         Box box = mask.box().orElseThrow();
         byte[] lab = lab(picture, box);
-        byte[] pixels = box.cut(mask.pixels(), mask.width(), 1);
+        byte[] pixels = mask.cut(box).pixels();
         int[] counts = new int[ColourHistogram.BINS];
         for (int i = 0; i < pixels.length; i++) {
             if (pixels[i] != 0) {

@@ -45,10 +45,15 @@ public record BinaryMask(int width, int height, byte[] pixels) {
     public void fillHoles() {
         // What touches the border of the mask's box is open to that of the picture.
         box().ifPresent(box -> {
-            BinaryMask part = new BinaryMask(box.width(), box.height(), box.cut(pixels, width, 1));
+            BinaryMask part = cut(box);
             part.fillFromBorder();
             box.paste(part.pixels, pixels, width);
         });
+    }
+
+    /** A copy of what lies in a box. */
+    public BinaryMask cut(Box box) {
+        return new BinaryMask(box.width(), box.height(), box.cut(pixels, width, 1));
     }
 
     /** The smallest box around the mask; none when it is empty. */

@@ -2,7 +2,6 @@ package io.flowcut.activities.outline;
 
 import io.flowcut.activities.inference.ModelRuntime;
 import io.flowcut.activities.inference.PictureTensor;
-import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.pretrained.sam.Prompt;
@@ -48,9 +47,7 @@ final class Drawing implements AutoCloseable {
     }
 
     private static Hints hints(Rle mask, Box box) {
-        byte[] part = box.cut(mask.decode().pixels(), mask.width(), 1);
-        return new Hints(
-                Rle.encode(new BinaryMask(box.width(), box.height(), part)).resized(Hints.SIDE, Hints.SIDE));
+        return new Hints(Rle.encode(mask.decode().cut(box)).resized(Hints.SIDE, Hints.SIDE));
     }
 
     @Override

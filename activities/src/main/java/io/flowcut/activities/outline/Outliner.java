@@ -55,20 +55,23 @@ public final class Outliner implements AutoCloseable {
      */
     public List<FrameMasks> process(List<Optional<RgbImage>> frames, List<FrameMasks> masks) {
         List<FrameMasks> result = new ArrayList<>(masks);
-        for (int first = 0; first < frames.size(); first++) {
+        int first = 0;
+        while (first < frames.size()) {
             List<Frame> row = new ArrayList<>();
             for (int t = first; t < frames.size() && frames.get(t).isPresent(); t++) {
                 row.add(new Frame(frames.get(t).orElseThrow(), masks.get(t)));
             }
             draw(row);
             join(row);
-            for (int t = 0; t < row.size(); t++, first++) {
-                FrameMasks given = masks.get(first);
+            for (int t = 0; t < row.size(); t++) {
+                FrameMasks given = masks.get(first + t);
                 List<FrameMask> outlined = outlined(row, t).stream()
                         .map(mask -> mask.resized(given.width(), given.height()))
                         .toList();
-                result.set(first, new FrameMasks(given.frame(), given.width(), given.height(), outlined));
+                result.set(first + t, new FrameMasks(given.frame(), given.width(), given.height(), outlined));
             }
+            // A frame without a picture ends a row.
+            first += row.size() + 1;
         }
         return result;
     }

@@ -97,11 +97,9 @@ final class Vote {
             for (int i = 1; i < masks.size(); i++) {
                 best = shared[i][k] > shared[best][k] ? i : best;
             }
-            if (shared[best][k]
-                    >= SAME
-                            * Math.min(
-                                    masks.get(best).area(),
-                                    drawings.get(k).mask().area())) {
+            long smaller =
+                    Math.min(masks.get(best).area(), drawings.get(k).mask().area());
+            if (shared[best][k] >= SAME * smaller) {
                 pieces.get(best).add(drawings.get(k));
             }
         }
@@ -183,7 +181,7 @@ final class Vote {
     private void forSmallRegions(BinaryMask mask, double small, IntConsumer visitor) {
         mask.box().ifPresent(box -> {
             try (PlaneFilter filter = new PlaneFilter()) {
-                int[] regions = filter.regions(box.cut(mask.pixels(), width, 1), box.width(), box.height());
+                int[] regions = filter.regions(mask.cut(box).pixels(), box.width(), box.height());
                 int[] areas = new int[regions.length + 1];
                 for (int region : regions) {
                     areas[region]++;
