@@ -136,8 +136,10 @@ def prepare(folder):
     for name in ("a", "b"):
         shutil.copytree(masks, benchmark / "Annotations_unsupervised/480p" / name)
     (folder / "videos").mkdir()
+    shutil.copytree(frames, folder / "videos/a")
+    # As JPEGs: of two videos with the same bytes the later one would reuse results, and `flowcut plan` refuses such a run.
+    shutil.copytree(benchmark / "JPEGImages/480p/b", folder / "videos/b")
     for name, day in (("a", "monday"), ("b", "tuesday")):
-        shutil.copytree(frames, folder / "videos" / name)
         subprocess.run(["./flowcut", "label", f"videos/{name}", "--out", f"out/{day}", "--quiet"], cwd=folder, env=environment, check=True)
     # With a scratch folder of its own, so that the run computes everything and its time can be planned with.
     subprocess.run(["./flowcut", "label", "videos/", "--out", "out/valid", "--quiet", "--set", f"storage.scratch={folder}/new"],
