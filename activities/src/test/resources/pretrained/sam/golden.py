@@ -8,7 +8,8 @@ from pathlib import Path
 
 import torch
 from safetensors.torch import save_file
-from transformers import Sam2Config, Sam2Model
+from transformers import Sam2VideoConfig, Sam2VideoModel
+
 
 FOLDER = Path(__file__).parent
 SIDE = 128
@@ -21,7 +22,11 @@ backbone = {
     "patch_padding": [3, 3], "layer_norm_eps": 1e-6,
 }
 config = {
-    "model_type": "sam2", "image_size": SIDE,
+    "model_type": "sam2_video", "image_size": SIDE, "num_maskmem": 7, "max_object_pointers_in_encoder": 4,
+    "sigmoid_scale_for_mem_enc": 20.0, "sigmoid_bias_for_mem_enc": -10.0, "memory_attention_hidden_size": 16,
+    "memory_attention_num_layers": 2, "memory_attention_feed_forward_hidden_size": 32, "memory_attention_rope_feat_sizes": [8, 8],
+    "memory_encoder_hidden_size": 16, "memory_encoder_output_channels": 8, "mask_downsampler_embed_dim": 16,
+    "memory_fuser_num_layers": 2, "memory_fuser_embed_dim": 16, "memory_fuser_intermediate_dim": 32, "memory_fuser_kernel_size": 7,
     "vision_config": {
         "model_type": "sam2_vision_model", "backbone_config": backbone, "backbone_channel_list": [32, 16, 8, 4],
         "backbone_feature_sizes": [[SIDE // 4] * 2, [SIDE // 8] * 2, [SIDE // 16] * 2], "fpn_hidden_size": 16,
@@ -39,7 +44,10 @@ config = {
 
 torch.manual_seed(3)
 torch.set_num_threads(1)
-model = Sam2Model(Sam2Config(**json.loads(json.dumps(config)))).eval()
+model = Sam2VideoModel(Sam2VideoConfig(**json.loads(json.dumps(config)))).eval()
+for layer in model.memory_attention.layers:
+    # transformers takes 64 channels of memory for granted.
+    layer.cross_attn_image.k_proj, layer.cross_attn_image.v_proj = torch.nn.Linear(8, 16), torch.nn.Linear(8, 16)
 weights = {}
 for name, value in model.state_dict().items():
     # Around 1 where it scales, else large enough that every weight can be seen in the masks.
@@ -52,21 +60,47 @@ picture = (2 * torch.sin(at * at / 90000)).float().reshape(1, 3, SIDE, SIDE)
 points = torch.tensor([[[[40.0, 70.0], [100.5, 20.0], [3.0, 120.0]]]])
 labels = torch.tensor([[[1, 1, 0]]])
 box = torch.tensor([[[10.0, 20.0, 90.0, 110.0]]])
-mask = (8 * torch.cos(torch.arange(SIDE * SIDE // 16, dtype=torch.float64) / 50)).float().reshape(1, 1, SIDE // 4, SIDE // 4)
 prompts = {
     "point": {"input_points": points[:, :, :1], "input_labels": labels[:, :, :1]},
     "box": {"input_boxes": box},
     "all": {"input_points": points, "input_labels": labels, "input_boxes": box},
-    "mask": {"input_masks": mask},
+    "none": {},
 }
 golden = {}
+
+
+def draw(name, levels, **prompt):
+    """Notes the three masks; returns their pointers."""
+    told = {"input_points": None, "input_labels": None, "input_boxes": None, "input_masks": None}
+    told.update(prompt or {"input_points": torch.zeros(1, 1, 1, 2), "input_labels": -torch.ones(1, 1, 1, dtype=torch.int32)})
+    sparse, dense = model.prompt_encoder(**told)
+    decoded = model.mask_decoder(image_embeddings=levels[2], image_positional_embeddings=model.get_image_wide_positional_embeddings(),
+                                 sparse_prompt_embeddings=sparse, dense_prompt_embeddings=dense, multimask_output=True,
+                                 high_resolution_features=levels[:2])
+    masks, scores, tokens, presence = (output[0, 0].contiguous() for output in decoded[:4])
+    golden.update({name + ".masks": masks, name + ".scores": scores, name + ".object": presence})
+    return model.object_pointer_proj(tokens)
+
+
 with torch.inference_mode():
-    for name, prompt in prompts.items():
-        result = model(pixel_values=picture, multimask_output=True, **prompt)
-        golden[name + ".masks"] = result.pred_masks[0, 0].contiguous()
-        golden[name + ".scores"] = result.iou_scores[0, 0].contiguous()
-        golden[name + ".object"] = result.object_score_logits[0, 0].contiguous()
-        print(name, golden[name + ".masks"].std((1, 2)), golden[name + ".scores"], golden[name + ".object"])
+    seen = model.get_image_features(picture, return_dict=True)
+    coarse = seen.fpn_hidden_states[2]
+    finer = [level.permute(1, 2, 0).reshape(1, -1, SIDE // step, SIDE // step) for level, step in zip(seen.fpn_hidden_states, (4, 8))]
+    unknown = (coarse + model.no_memory_embedding).permute(1, 2, 0).reshape(1, 16, 8, 8)
+    pointers = {name: draw(name, [*finer, unknown], **prompt) for name, prompt in prompts.items()}
+
+    # The first mask of the point is the one that was shown, those of the others are recent.
+    remembered = []
+    for age, name in enumerate(("point", "box", "all")):
+        large = torch.nn.functional.interpolate(golden[name + ".masks"][None, :1], (SIDE, SIDE), mode="bilinear")
+        tokens, places = model.memory_encoder(coarse.permute(1, 2, 0).reshape(1, 16, 8, 8), 20 * large.sigmoid() - 10)
+        remembered.append((age, {"maskmem_features": tokens.flatten(2).permute(2, 0, 1),
+                                 "maskmem_pos_enc": places.flatten(2).permute(2, 0, 1)}))
+    values, marks = model._build_memory_attention_inputs(remembered, "cpu")
+    pointed, when = model._process_object_pointers([0, 1, 2], [pointers[name][:1] for name in ("point", "box", "all")], 4, 1, 16, "cpu")
+    known = model.memory_attention(coarse, torch.cat([*values, pointed]), seen.fpn_position_encoding[2], torch.cat([*marks, when]),
+                                   len(pointed))
+    draw("followed", [*finer, known.reshape(1, 8, 8, 16).permute(0, 3, 1, 2)])
 
 FOLDER.mkdir(parents=True, exist_ok=True)
 (FOLDER / "config.json").write_text(json.dumps(config, indent=1) + "\n")

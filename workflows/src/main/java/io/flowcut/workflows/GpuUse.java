@@ -30,11 +30,15 @@ public record GpuUse(double seconds, long frames, long lost) {
             if (step.step().equals(Step.FLOW.label())) {
                 // Every frame passes it first.
                 sum = sum.plus(new GpuUse(step.seconds(), step.computed(), step.lost()));
-            } else if (ON_HOST.contains(step.step())) {
+            } else if (ON_HOST.contains(step.step()) || isOutlining(step)) {
                 sum = sum.plus(new GpuUse(step.seconds(), 0, 0));
             }
         }
         return sum;
+    }
+
+    private static boolean isOutlining(StepStats step) {
+        return step.step().equals(Step.CRF.label()) && !step.models().isEmpty();
     }
 
     /** @param price of a worker for an hour */

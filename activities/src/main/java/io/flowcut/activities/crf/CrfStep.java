@@ -70,8 +70,7 @@ public final class CrfStep implements FrameStep<CrfStep.Input> {
         return inputs.stream().map(this::refine).map(codec::encode).toList();
     }
 
-    /** The masks of a frame. */
-    public FrameMasks refine(Input input) {
+    private FrameMasks refine(Input input) {
         return new FrameMasks(
                 input.frame(),
                 video.width(),

@@ -4,8 +4,7 @@ import io.flowcut.activities.layers.Tensor;
 import io.flowcut.activities.model.ModelCache;
 import io.flowcut.activities.model.ModelCard;
 import io.flowcut.activities.model.ModelFolder;
-import io.flowcut.activities.pretrained.sam.Prompt;
-import io.flowcut.activities.pretrained.sam.Proposal;
+import io.flowcut.activities.pretrained.sam.Sam;
 import io.flowcut.activities.step.StepStoppedException;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.error.ErrorType;
@@ -282,12 +281,12 @@ public final class ModelRuntime implements AutoCloseable {
         }
 
         /**
-         * Draws what is meant in a picture, by a network for outlines.
+         * Works with a network for outlines.
          *
          * @throws FlowCutException as {@link #run}
          */
-        public List<Proposal> draw(Tensor picture, List<Prompt> prompts) {
-            return shared.run(network -> network.draw(picture, prompts));
+        public <T> T draw(Function<Sam, T> work) {
+            return shared.run(network -> network.draw(work));
         }
 
         @Override

@@ -17,9 +17,6 @@ import io.flowcut.activities.layers.Tensor;
 import io.flowcut.activities.model.ModelCard;
 import io.flowcut.activities.model.ModelFolder;
 import io.flowcut.activities.pretrained.PretrainedNetwork;
-import io.flowcut.activities.pretrained.sam.Picture;
-import io.flowcut.activities.pretrained.sam.Prompt;
-import io.flowcut.activities.pretrained.sam.Proposal;
 import io.flowcut.activities.pretrained.sam.Sam;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -28,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -183,20 +181,18 @@ public final class Network implements AutoCloseable {
     }
 
     /**
-     * Draws what is meant in a picture, by a network for outlines.
+     * Works with a network for outlines.
      *
-     * @param picture (1, 3, side, side), normalised
-     * @return one for each prompt
      * @throws FlowCutException as {@link #run}
      */
-    public synchronized List<Proposal> draw(Tensor picture, List<Prompt> prompts) {
+    public synchronized <T> T draw(Function<Sam, T> work) {
         if (!(runner instanceof Outlines outlines)) {
             throw new IllegalArgumentException(folder + " draws no outlines");
         }
-        try (Picture seen = outlines.sam().see(picture)) {
-            return outlines.sam().propose(seen, prompts);
+        try {
+            return work.apply(outlines.sam());
         } catch (RuntimeException e) {
-            throw failure(picture + " and " + prompts.size() + " hints", e);
+            throw failure("a picture", e);
         }
     }
 

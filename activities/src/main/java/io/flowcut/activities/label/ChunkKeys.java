@@ -17,6 +17,7 @@ import io.flowcut.activities.outline.Outliner;
 import io.flowcut.activities.prediction.LoadedModels;
 import io.flowcut.activities.prediction.PredictStep;
 import io.flowcut.activities.storage.StepKey;
+import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.ChunkSteps;
 import io.flowcut.workflows.config.ChunkSteps.Step;
 import io.flowcut.workflows.config.CrfConfig;
@@ -147,7 +148,8 @@ public final class ChunkKeys {
 
     /** All that is in the store of a chunk when its video is labelled; what there is of the whole video comes with the first. */
     List<StepKey> all(FrameRange chunk) {
-        List<StepKey> all = new ArrayList<>(List.of(coarseFlow(chunk), tokens(chunk), tokenMasks(chunk), masks(chunk)));
+        List<StepKey> all =
+                new ArrayList<>(List.of(coarseFlow(chunk), tokens(chunk), tokenMasks(chunk), refined(chunk)));
         if (chunk.first() == 0) {
             all.add(shots());
         }
@@ -177,9 +179,35 @@ public final class ChunkKeys {
         return config.steps() == ChunkSteps.MOTION ? MaskRefiner.forFineMasks(config.crf()) : config.crf();
     }
 
-    StepKey masks(FrameRange chunk) {
-        StepKey refined = CrfStep.key(tokenMasks(chunk), crf());
-        return config.outline().byNetwork() ? OutlineStep.key(refined, outliner) : refined;
+    StepKey refined(FrameRange chunk) {
+        return CrfStep.key(tokenMasks(chunk), crf());
+    }
+
+    /** The masks that are matched, of one of the {@link #stretches}. */
+    StepKey masks(FrameRange stretch) {
+        if (!config.outline().byNetwork()) {
+            return refined(stretch);
+        }
+        List<StepKey> read = Stream.concat(
+                        Stream.of(shots()), chunksOf(stretch).stream().map(this::refined))
+                .toList();
+        return OutlineStep.key(read, stretch, outliner);
+    }
+
+    /** The frames whose outlines are drawn together, in order. */
+    List<FrameRange> stretches() {
+        ChunkConfig stretches = config.outline().stretches(config.chunk(), video.frames());
+        return IntStream.range(0, stretches.chunks(video.frames()))
+                .mapToObj(i -> FrameRange.ofChunk(i, stretches.frames(), video.frames()))
+                .toList();
+    }
+
+    /** The chunks that have some of these frames. */
+    List<FrameRange> chunksOf(FrameRange frames) {
+        int size = config.chunk().frames();
+        return IntStream.rangeClosed(frames.first() / size, (frames.end() - 1) / size)
+                .mapToObj(this::chunk)
+                .toList();
     }
 
     /** All chunks of the video, in order. */

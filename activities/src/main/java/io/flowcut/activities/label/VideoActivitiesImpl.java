@@ -4,30 +4,39 @@ import io.flowcut.activities.crf.CrfStep;
 import io.flowcut.activities.crf.MaskRefiner;
 import io.flowcut.activities.crf.RefinerLending;
 import io.flowcut.activities.matching.VideoMatching;
+import io.flowcut.activities.matching.VideoMotion;
 import io.flowcut.activities.objects.ObjectFinder;
 import io.flowcut.activities.outline.OutlineStep;
+import io.flowcut.activities.outline.Outliner;
 import io.flowcut.activities.step.ActivityBoundary;
+import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.step.FrameRunner;
 import io.flowcut.activities.step.Lending;
 import io.flowcut.activities.step.Records;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Repeats;
 import io.flowcut.activities.video.VideoProber;
 import io.flowcut.workflows.config.ChunkSteps.Step;
-import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities;
+import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
+import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
+import io.flowcut.workflows.video.VideoActivities.MatchingResult;
+import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Probing, looking up, refining and matching. Thread-safe. */
 public final class VideoActivitiesImpl implements VideoActivities {
@@ -63,10 +72,14 @@ public final class VideoActivitiesImpl implements VideoActivities {
             ChunkKeys keys = new ChunkKeys(search.video(), search.config(), methods);
             Function<FrameRange, List<StepKey>> needed =
                     search.refined() ? chunk -> List.of(keys.masks(chunk)) : keys::onHost;
+            List<FrameRange> chunks =
+                    search.refined() ? keys.stretches() : keys.chunks().toList();
+            // A video that an earlier program began asks for as many stretches as it has chunks.
+            int end = Math.min(search.end(), chunks.size());
             // Side by side, for each question may be a call to an object store.
-            List<Integer> missing = IntStream.range(search.first(), search.end())
+            List<Integer> missing = IntStream.range(search.first(), end)
                     .parallel()
-                    .filter(chunk -> !needed.apply(keys.chunk(chunk)).stream().allMatch(key -> store.has(key.hex())))
+                    .filter(chunk -> !needed.apply(chunks.get(chunk)).stream().allMatch(key -> store.has(key.hex())))
                     .boxed()
                     .toList();
             return new ChunksMissing(missing, keys.steps());
@@ -96,41 +109,71 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     @Override
     public StepStats refineMasks(ChunkRequest chunk) {
-        VideoInfo video = chunk.video();
-        FrameRange frames = chunk.frames();
         return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = new ChunkKeys(video, chunk.config(), methods);
-            Lending<MaskRefiner> lending = refiners.of(keys.crf());
-            Supplier<CrfStep> refining = () -> new CrfStep(
-                    video,
-                    keys.crf(),
-                    videos.apply(video),
-                    Records.open(store, keys.tokenMasks(frames)),
-                    (picture, masks) -> lending.with(refiner -> refiner.process(picture, masks)));
-            OutlineConfig outline = chunk.config().outline();
-            if (!outline.byNetwork()) {
-                return runner.run(keys.masks(frames), frames, refining, store, progress);
-            }
-            Supplier<OutlineStep> outlining = () -> new OutlineStep(
-                    frames, refining.get(), () -> methods.outliners().apply(outline));
-            return runner.run(keys.masks(frames), frames, outlining, store, progress)
-                    .as(Step.CRF.label())
-                    .with(keys.models(Step.CRF));
+            ChunkKeys keys = new ChunkKeys(chunk.video(), chunk.config(), methods);
+            return chunk.config().outline().byNetwork()
+                    ? outline(chunk, keys, progress)
+                    : refine(chunk.video(), chunk.frames(), keys, progress);
         });
+    }
+
+    private StepStats refine(VideoInfo video, FrameRange frames, ChunkKeys keys, StepProgress progress) {
+        Lending<MaskRefiner> lending = refiners.of(keys.crf());
+        Supplier<CrfStep> refining = () -> new CrfStep(
+                video,
+                keys.crf(),
+                videos.apply(video),
+                Records.open(store, keys.tokenMasks(frames)),
+                (picture, masks) -> lending.with(refiner -> refiner.process(picture, masks)));
+        return runner.run(keys.refined(frames), frames, refining, store, progress);
+    }
+
+    private StepStats outline(ChunkRequest stretch, ChunkKeys keys, StepProgress progress) {
+        VideoInfo video = stretch.video();
+        FrameRange frames = stretch.frames();
+        List<FrameRange> chunks = keys.chunksOf(frames);
+        double refining = 0;
+        for (FrameRange chunk : chunks) {
+            refining += refine(video, chunk, keys, progress).seconds();
+        }
+        Function<IntConsumer, List<byte[]>> drawing = finished -> {
+            List<Integer> shots = new ObjectFinder(store, runner, keys.shots()).shots();
+            try (FrameSource source = videos.apply(video);
+                    ChunkedRecords masks = ChunkedRecords.from(frames.first(), store, chunks, keys::refined);
+                    VideoMotion motion =
+                            new VideoMotion(ChunkedRecords.from(frames.first(), store, chunks, keys::coarseFlow));
+                    Outliner outliner =
+                            methods.outliners().apply(stretch.config().outline())) {
+                return new OutlineStep(video, source, masks, motion).process(frames, shots, outliner, finished);
+            }
+        };
+        return runner.runWhole(keys.masks(frames), frames, OutlineStep.bytes(video, frames), drawing, store, progress)
+                .as(Step.CRF.label())
+                .plus(new StepStats(Step.CRF.label(), 0, 0, refining))
+                .with(keys.models(Step.CRF));
     }
 
     @Override
     public MatchingResult matchMasks(ChunkRequest video) {
         return ActivityBoundary.call(progress -> {
             ChunkKeys keys = new ChunkKeys(video.video().withoutRepeats(), video.config(), methods);
-            List<VideoMatching.Chunk> chunks = keys.chunks()
-                    .map(chunk ->
-                            new VideoMatching.Chunk(chunk, keys.coarseFlow(chunk), keys.masks(chunk), keys.all(chunk)))
+            List<VideoMatching.Chunk> masks = keys.stretches().stream()
+                    .map(stretch -> new VideoMatching.Chunk(stretch, keys.masks(stretch)))
                     .toList();
+            Stream<StepKey> outlines = video.config().outline().byNetwork()
+                    ? masks.stream().map(VideoMatching.Chunk::key)
+                    : Stream.empty();
+            VideoMatching.Sources sources = new VideoMatching.Sources(
+                    keys.chunks()
+                            .map(chunk -> new VideoMatching.Chunk(chunk, keys.coarseFlow(chunk)))
+                            .toList(),
+                    masks,
+                    Stream.concat(keys.chunks().flatMap(chunk -> keys.all(chunk).stream()), outlines)
+                            .toList());
             return new VideoMatching(store)
                     .process(
                             video.video(),
-                            chunks,
+                            sources,
                             new ObjectFinder(store, runner, keys.shots()).shots(),
                             video.config(),
                             progress);

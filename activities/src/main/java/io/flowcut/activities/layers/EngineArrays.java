@@ -59,4 +59,9 @@ public final class EngineArrays {
             array.set(new NDIndex("..."), shared);
         }
     }
+
+    /** A copy of an array of FLOAT32. */
+    public static Tensor tensor(NDArray array) {
+        return new Tensor(array.getShape().getShape(), array.toFloatArray());
+    }
 }

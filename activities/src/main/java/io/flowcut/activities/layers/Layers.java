@@ -32,6 +32,21 @@ public final class Layers {
             return Linear.linear(pass.compute(input), pass.weight(weight), pass.weight(bias))
                     .singletonOrThrow();
         }
+
+        /**
+         * The same for hundreds of tokens, as a convolution of single pixels. PyTorch gives that to oneDNN, which on AMD's processors is up to
+         * twice as fast as MKL. The dilation changes no number, and makes PyTorch choose so for any number of threads.
+         */
+        public NDArray applyToMany(Pass pass, NDArray input) {
+            Shape shape = input.getShape();
+            long in = shape.tail();
+            NDArray pixels = pass.compute(input).reshape(1, -1, 1, in).transpose(0, 3, 1, 2);
+            NDArray kernel = pass.weight(weight).reshape(-1, in, 1, 1);
+            return Conv2d.conv2d(pixels, kernel, pass.weight(bias), new Shape(1, 1), new Shape(0, 0), new Shape(2, 2))
+                    .singletonOrThrow()
+                    .transpose(0, 2, 3, 1)
+                    .reshape(shape.slice(0, shape.dimension() - 1).add(-1));
+        }
     }
 
     /** A square convolution that keeps the size at stride 1: (N, in, H, W) to (N, out, H / stride, W / stride). */

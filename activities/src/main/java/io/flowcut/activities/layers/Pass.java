@@ -68,6 +68,10 @@ public final class Pass {
         }
     }
 
+    public NDArray constant(Tensor values) {
+        return constant(values.values(), values.shape());
+    }
+
     public NDArray constant(float[] values, long... shape) {
         return EngineArrays.create(manager, values, new Shape(shape));
     }

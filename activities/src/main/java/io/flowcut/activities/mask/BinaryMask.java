@@ -2,6 +2,7 @@ package io.flowcut.activities.mask;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * A mask in memory.
@@ -21,6 +22,17 @@ public record BinaryMask(int width, int height, byte[] pixels) {
     /** An empty mask of at most 2^31 - 1 pixels. */
     public static BinaryMask empty(int width, int height) {
         return new BinaryMask(width, height, new byte[Math.multiplyExact(width, height)]);
+    }
+
+    /** The pixels of a box that pass a test, which gets their index. */
+    public static BinaryMask where(int width, int height, Box box, IntPredicate inside) {
+        byte[] pixels = new byte[width * height];
+        for (int y = box.top(); y < box.bottom(); y++) {
+            for (int pixel = y * width + box.left(); pixel < y * width + box.right(); pixel++) {
+                pixels[pixel] = (byte) (inside.test(pixel) ? 1 : 0);
+            }
+        }
+        return new BinaryMask(width, height, pixels);
     }
 
     /** The pixels whose probability, row-major, is above one half. */

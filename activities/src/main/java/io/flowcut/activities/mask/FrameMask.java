@@ -1,13 +1,21 @@
 package io.flowcut.activities.mask;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A mask of one object in one frame.
  *
  * @param mask the pixels, at the size of the frame
  * @param score quality score in [0, 1]
  * @param colours colours of the pixels, so that matching needs no pictures
+ * @param identity null where the matching has to find it
  */
-public record FrameMask(Rle mask, double score, ColourHistogram colours) {
+public record FrameMask(
+        Rle mask,
+        double score,
+        ColourHistogram colours,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Identity identity) {
     public FrameMask {
         if (!(score >= 0 && score <= 1)) {
             throw new IllegalArgumentException("score must be in [0, 1]: " + score);
@@ -16,7 +24,12 @@ public record FrameMask(Rle mask, double score, ColourHistogram colours) {
 
     /** The mask on a frame of another size. */
     public FrameMask resized(int width, int height) {
-        return new FrameMask(mask.resized(width, height), score, colours);
+        return new FrameMask(mask.resized(width, height), score, colours, identity);
+    }
+
+    /** A mask whose identity is not known. */
+    public FrameMask(Rle mask, double score, ColourHistogram colours) {
+        this(mask, score, colours, null);
     }
 
     /** A mask whose colours are not known. */

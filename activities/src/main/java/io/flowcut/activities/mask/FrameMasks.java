@@ -21,4 +21,13 @@ public record FrameMasks(int frame, int width, int height, List<FrameMask> masks
             }
         }
     }
+
+    /** The masks from a score on. */
+    public FrameMasks from(double minScore) {
+        return new FrameMasks(
+                frame,
+                width,
+                height,
+                masks.stream().filter(mask -> mask.score() >= minScore).toList());
+    }
 }

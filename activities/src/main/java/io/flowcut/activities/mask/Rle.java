@@ -307,6 +307,22 @@ public final class Rle {
         return new int[] {left, top, right - left + 1, bottom - top + 1};
     }
 
+    /** The same as a box. */
+    public Box box() {
+        int[] box = boundingBox();
+        return new Box(box[0], box[1], box[2], box[3]);
+    }
+
+    /** The pixels that another mask does not have. */
+    public Rle without(Rle other) {
+        if (intersection(this, other) == 0) {
+            return this;
+        }
+        BinaryMask rest = decode();
+        other.paint(rest.pixels(), (byte) 0);
+        return encode(rest);
+    }
+
     /** Intersection over union with another mask of the same size, in [0, 1]; 0 when both are empty. */
     public double iou(Rle other) {
         return iou(this, other, false);

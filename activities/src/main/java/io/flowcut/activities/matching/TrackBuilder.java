@@ -6,6 +6,7 @@ import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
+import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Tracklet.Sighting;
 import io.flowcut.workflows.config.MatchingConfig;
@@ -22,7 +23,7 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>The last mask of every tracklet is carried to the next frame along the flow. Each tracklet gets at most one of the
- *       masks there, by {@link HungarianAssignment} on IoU; masks without a tracklet begin one.
+ *       masks there, by {@link HungarianAssignment} on IoU; masks without a tracklet begin one. Masks of one {@link Identity} are one tracklet.
  *   <li>A tracklet without a mask is taken to be where it is expected, if it is found again soon and nothing else is there.
  *   <li>In the end, what was not seen for a while is joined ({@link TrackletLinker}), and then parts of one object ({@link
  *       Tracklet#isPartOfOneWith}).
@@ -39,6 +40,7 @@ public final class TrackBuilder {
     /** The tracklets that go on, with where they are, or are expected. */
     private final Map<Tracklet, GridMask> live = new LinkedHashMap<>();
 
+    private final Map<Identity, Tracklet> identified = new HashMap<>();
     private final List<Homography> camera = new ArrayList<>();
     private int frames;
 
@@ -79,12 +81,17 @@ public final class TrackBuilder {
                 cells.add(one);
             }
         }
-        Map<Integer, Tracklet> owners = owners(cells);
+        Map<Integer, Tracklet> owners = owners(found, cells);
         for (int i = 0; i < found.size(); i++) {
             Tracklet owner = owners.get(i);
             if (owner == null) {
                 owner = new Tracklet();
                 tracklets.add(owner);
+            }
+            Identity identity = found.get(i).identity();
+            if (identity != null) {
+                identified.put(identity, owner);
+                owner.identify(identity);
             }
             owner.see(Sighting.of(frames, found.get(i), cells.get(i)));
             live.put(owner, cells.get(i));
@@ -94,16 +101,25 @@ public final class TrackBuilder {
     }
 
     /** By mask the tracklet that goes on with it, as far as there is one. */
-    private Map<Integer, Tracklet> owners(List<GridMask> masks) {
+    private Map<Integer, Tracklet> owners(List<FrameMask> found, List<GridMask> masks) {
+        Map<Integer, Tracklet> owners = new HashMap<>();
+        for (int j = 0; j < found.size(); j++) {
+            Tracklet known = identified.get(found.get(j).identity());
+            if (known != null) {
+                owners.put(j, known);
+            }
+        }
         List<Tracklet> open = List.copyOf(live.keySet());
         List<GridMask> expected = List.copyOf(live.values());
         double[][] cost = new double[open.size()][masks.size()];
         for (int i = 0; i < cost.length; i++) {
             for (int j = 0; j < cost[i].length; j++) {
-                cost[i][j] = 1 - expected.get(i).iou(masks.get(j));
+                boolean free = !owners.containsKey(j)
+                        && !owners.containsValue(open.get(i))
+                        && open.get(i).mayBe(found.get(j).identity());
+                cost[i][j] = free ? 1 - expected.get(i).iou(masks.get(j)) : 1;
             }
         }
-        Map<Integer, Tracklet> owners = new HashMap<>();
         int[] partners = HungarianAssignment.solve(cost);
         for (int i = 0; i < partners.length; i++) {
             if (partners[i] >= 0 && 1 - cost[i][partners[i]] > MIN_IOU) {
@@ -121,7 +137,7 @@ public final class TrackBuilder {
         byte[] taken = new byte[masks.width() * masks.height()];
         masks.masks().forEach(mask -> mask.mask().paint(taken, (byte) 1));
         live.forEach((tracklet, expected) -> {
-            if (tracklet.last() < frames) {
+            if (tracklet.last() < frames && !tracklet.isIdentified()) {
                 byte[] pixels = new byte[taken.length];
                 expected.on(masks.width(), masks.height()).forEachPixel(i -> {
                     pixels[i] = (byte) (1 - taken[i]);

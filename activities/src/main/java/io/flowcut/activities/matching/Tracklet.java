@@ -2,13 +2,17 @@ package io.flowcut.activities.matching;
 
 import io.flowcut.activities.mask.ColourHistogram;
 import io.flowcut.activities.mask.FrameMask;
+import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** A track in the making: where one object was seen. */
 final class Tracklet {
@@ -26,6 +30,23 @@ final class Tracklet {
     private final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
     private final Map<Integer, Rle> guesses = new HashMap<>();
 
+    /** Of each identity that it has, since when that holds. */
+    private final Set<Integer> identified = new HashSet<>();
+
+    void identify(Identity identity) {
+        identified.add(identity.since());
+    }
+
+    /** Whether its object was followed before the matching: then it is whole, and hidden where it has no mask. */
+    boolean isIdentified() {
+        return !identified.isEmpty();
+    }
+
+    /** Whether it may go on with a mask that has none of its identities. */
+    boolean mayBe(@Nullable Identity other) {
+        return other == null || !identified.contains(other.since());
+    }
+
     void see(Sighting sighting) {
         sightings.merge(sighting.frame(), sighting, Sighting::with);
     }
@@ -41,6 +62,9 @@ final class Tracklet {
      * meet; and what is found again had not become a part of the other one.
      */
     boolean isPartOfOneWith(Tracklet other) {
+        if (isIdentified() || other.isIdentified()) {
+            return false;
+        }
         int from = Math.max(first(), other.first());
         int to = Math.min(last(), other.last());
         int around = Math.max(FEWEST_FRAMES, (to - from) / 2);
@@ -92,6 +116,7 @@ final class Tracklet {
 
     /** Takes all that is known of another one, which is used up. */
     void join(Tracklet other) {
+        identified.addAll(other.identified);
         other.sightings.values().forEach(this::see);
         other.guesses.forEach(guesses::putIfAbsent);
     }

@@ -24,13 +24,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** The matching step: segments and tracks of one video from the masks of its chunks. */
 public final class VideoMatching {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    private static final int VERSION = 10;
+    public static final int VERSION = 10;
 
     /** What is added to the key for each artifact. */
     private static final String CHUNKS = ".chunks";
@@ -51,33 +50,35 @@ public final class VideoMatching {
     private record Found(ArtifactRef chunks, ArtifactRef tracks, ArtifactRef segments, Counts counts) {}
 
     /**
-     * The keys of what is made of a chunk.
+     * Where the distinct frames of a video are stored.
      *
      * @param kept all that is to be kept with the tracks, so that a run with other settings finds it
      */
-    public record Chunk(FrameRange frames, StepKey coarseFlow, StepKey masks, List<StepKey> kept) {}
+    public record Sources(List<Chunk> coarseFlow, List<Chunk> masks, List<StepKey> kept) {}
+
+    /** The records of some frames; those of a list are in the order of the video. */
+    public record Chunk(FrameRange frames, StepKey key) {}
 
     /**
      * Matches the masks of a video, or finds what an earlier run made of the same ones. Masks are of distinct frames, tracks of
      * all.
      *
-     * @param chunks all chunks of distinct frames, in the order of the video
      * @param shots the first distinct frame of each shot; no track or segment reaches over it
      * @param progress is told the finished frames
      * @throws FlowCutException of type LostArtifact when masks or flow of a chunk are gone
      */
     public MatchingResult process(
-            VideoInfo video, List<Chunk> chunks, List<Integer> shots, PipelineConfig config, StepProgress progress) {
+            VideoInfo video, Sources sources, List<Integer> shots, PipelineConfig config, StepProgress progress) {
         long start = System.nanoTime();
         Sha256 masks = new Sha256();
-        chunks.forEach(chunk -> masks.text(chunk.masks().hex()));
+        sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
         String key = StepKey.of(STEP, VERSION)
                 .input(masks.hex())
                 .input(video.source().videoId())
                 .config(config.matching())
                 .hex();
         Optional<Found> known = find(key);
-        Found found = known.isPresent() ? known.get() : compute(video, chunks, shots, config, progress, key);
+        Found found = known.isPresent() ? known.get() : compute(video, sources, shots, config, progress, key);
         int frames = video.withoutRepeats().frames();
         int reused = known.isPresent() ? frames : 0;
         double seconds = (System.nanoTime() - start) * 1e-9;
@@ -119,7 +120,7 @@ public final class VideoMatching {
 
     private Found compute(
             VideoInfo video,
-            List<Chunk> chunks,
+            Sources sources,
             List<Integer> shots,
             PipelineConfig config,
             StepProgress progress,
@@ -128,13 +129,13 @@ public final class VideoMatching {
         List<Shot> found = new ArrayList<>();
         int masks = 0;
         try (JsonLines writer = new JsonLines(store);
-                ChunkedRecords records = records(chunks, Chunk::masks);
-                VideoMotion motions = new VideoMotion(records(chunks, Chunk::coarseFlow))) {
+                ChunkedRecords records = records(sources.masks());
+                VideoMotion motions = new VideoMotion(records(sources.coarseFlow()))) {
             SegmentBuilder segments =
                     new SegmentBuilder(config.matching(), segment -> writer.write(segment.inWhole(repeats)));
             for (int t = 0; t < repeats.distinct(); t++) {
                 FrameMasks frame =
-                        good(codec.decode(records.next()), config.matching().minMaskScore());
+                        codec.decode(records.next()).from(config.matching().minMaskScore());
                 if (found.size() < shots.size() && shots.get(found.size()) == t) {
                     segments.cut();
                     found.add(new Shot(t, new TrackBuilder(config.matching())));
@@ -149,8 +150,7 @@ public final class VideoMatching {
                     .toList();
             Counts counts = new Counts(masks, tracks.size(), writer.count());
             // What the tracks were made from is kept as long as they are.
-            ArtifactRef kept = write(chunks.stream()
-                    .flatMap(chunk -> chunk.kept().stream())
+            ArtifactRef kept = write(sources.kept().stream()
                     .flatMap(source -> store.find(source.hex()).stream())
                     .toList());
             Found made = new Found(kept, JsonLines.store(store, tracks), writer.commit(), counts);
@@ -186,18 +186,10 @@ public final class VideoMatching {
         }
     }
 
-    private ChunkedRecords records(List<Chunk> chunks, Function<Chunk, StepKey> key) {
+    private ChunkedRecords records(List<Chunk> chunks) {
         return new ChunkedRecords(
                 store,
                 chunks.stream().map(Chunk::frames).toList(),
-                chunks.stream().map(key).toList());
-    }
-
-    private static FrameMasks good(FrameMasks all, double minScore) {
-        return new FrameMasks(
-                all.frame(),
-                all.width(),
-                all.height(),
-                all.masks().stream().filter(mask -> mask.score() >= minScore).toList());
+                chunks.stream().map(Chunk::key).toList());
     }
 }

@@ -11,17 +11,17 @@ import java.util.Optional;
  * The motion of a video from frame to frame, in order. Where flow was estimated to the later frame alone, the flow back is
  * derived from that of the frame before. Not thread-safe.
  */
-final class VideoMotion implements AutoCloseable {
+public final class VideoMotion implements AutoCloseable {
     private final ChunkedRecords records;
     private final FlowInverter inverter = new FlowInverter();
     private Optional<FlowField> lastForward = Optional.empty();
 
     /** @param records coarse flow of the video */
-    VideoMotion(ChunkedRecords records) {
+    public VideoMotion(ChunkedRecords records) {
         this.records = records;
     }
 
-    CoarseFlow.Motion next() {
+    public CoarseFlow.Motion next() {
         CoarseFlow.Motion motion = CoarseFlow.decode(records.next());
         FlowPair flow = motion.flow();
         Optional<FlowField> backward = flow.backward().or(() -> lastForward.map(inverter::process));

@@ -4,17 +4,18 @@ import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.inference.ModelRuntime;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.FrameMask;
-import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.model.ModelCard;
 import io.flowcut.activities.modelcache.ModelTrial.Finding;
 import io.flowcut.activities.outline.Outliner;
+import io.flowcut.activities.outline.Shot;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /** Whether a network draws outlines: that of a disc on a textured picture, of which it is shown the inner part. */
 final class OutlineTrial {
@@ -44,17 +45,17 @@ final class OutlineTrial {
             }
         }
         FrameMask middle = new FrameMask(Rle.encode(new BinaryMask(WIDTH, HEIGHT, disc(RADIUS * 5 / 6))), 1);
-        FrameMasks drawn;
+        Shot shot = new Shot(
+                0,
+                List.of(new RgbImage(WIDTH, HEIGHT, pixels)),
+                List.of(List.of(middle)),
+                List.of(new Track(1, 1, List.of(new TrackMask(0, middle.mask(), 1)))));
+        List<FrameMask> drawn;
         try (Outliner outliner =
                 new Outliner(runtime.open(model, ModelCard.Kind.OUTLINE), new DisFlow(FlowConfig.DEFAULT))) {
-            drawn = outliner.process(
-                            List.of(Optional.of(new RgbImage(WIDTH, HEIGHT, pixels))),
-                            List.of(new FrameMasks(0, WIDTH, HEIGHT, List.of(middle))))
-                    .get(0);
+            drawn = outliner.process(shot, () -> {}).get(0);
         }
-        double iou = drawn.masks().isEmpty()
-                ? 0
-                : drawn.masks().get(0).mask().iou(Rle.encode(new BinaryMask(WIDTH, HEIGHT, disc)));
+        double iou = drawn.isEmpty() ? 0 : drawn.get(0).mask().iou(Rle.encode(new BinaryMask(WIDTH, HEIGHT, disc)));
         String text = String.format(Locale.ROOT, "an IoU of %.2f with a disc of which it is shown the inner part", iou);
         return iou >= LEAST_IOU ? Finding.right(text) : Finding.wrong(text);
     }

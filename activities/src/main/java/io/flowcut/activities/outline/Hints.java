@@ -8,13 +8,14 @@ import io.flowcut.activities.pretrained.sam.Proposal;
 import io.flowcut.activities.video.PlaneFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** What SAM is told of an object by a mask of it, and what is made of SAM's answers. */
 final class Hints {
     /** Height and width of a plane of SAM's. */
-    static final int SIDE = Drawing.SIDE / 4;
+    static final int SIDE = SamDrawing.SIDE / 4;
 
     private static final int POINTS = 3;
     /** Powers of SAM's own score of an answer, and of its IoU with the mask, whose product is the weight of the answer. */
@@ -23,6 +24,12 @@ final class Hints {
     private static final int AGREEING = 4;
     /** IoU with the mask below which an answer is of another thing, such as the ground behind it. */
     private static final double LEAST_AGREEMENT = 0.1;
+
+    /** What the mask adds to the logits inside it: SAM leaves out more than it adds wrongly. */
+    private static final float INSIDE = 0.75f;
+
+    /** What the logits of an answer are multiplied by, for SAM learned to follow masks that leave no doubt. */
+    private static final float SHARPER = 4;
 
     private final BinaryMask mask;
 
@@ -49,13 +56,13 @@ final class Hints {
         int[] labels = on(all).labels();
         labels[labels.length - 2] = Prompt.TOP_LEFT;
         labels[labels.length - 1] = Prompt.BOTTOM_RIGHT;
-        return new Prompt(all, labels, Optional.empty());
+        return new Prompt(all, labels);
     }
 
     private static Prompt on(float[] points) {
         int[] labels = new int[points.length / 2];
         Arrays.fill(labels, Prompt.ON);
-        return new Prompt(points, labels, Optional.empty());
+        return new Prompt(points, labels);
     }
 
     private float[] points(PlaneFilter filter) {
@@ -88,25 +95,24 @@ final class Hints {
         return places;
     }
 
-    /** The mean logits of SAM's answers, of which those weigh most that it is sure of and that agree with the mask; empty when none does. */
-    Optional<float[]> answer(List<Proposal> proposals) {
+    /** The mean of SAM's answers, of which those weigh most that it is sure of and that agree with the mask; empty when none does. */
+    Optional<Proposal> answer(List<Proposal> proposals) {
+        List<Proposal> fitting =
+                proposals.stream().filter(one -> weight(one) > 0).toList();
+        double weights = fitting.stream().mapToDouble(this::weight).sum();
         float[] mean = new float[SIDE * SIDE];
-        double weights = 0;
-        for (Proposal proposal : proposals) {
-            for (int k = 0; k < proposal.scores().length; k++) {
-                float[] logits = Arrays.copyOfRange(proposal.masks().values(), k * mean.length, (k + 1) * mean.length);
-                double agreement = agreement(logits);
-                double weight = Math.pow(proposal.scores()[k], SURE) * Math.pow(agreement, AGREEING);
-                if (agreement >= LEAST_AGREEMENT && weight > 0) {
-                    weights += weight;
-                    float share = (float) (weight / weights);
-                    for (int i = 0; i < mean.length; i++) {
-                        mean[i] += share * (logits[i] - mean[i]);
-                    }
-                }
+        for (Proposal proposal : fitting) {
+            float share = (float) (weight(proposal) / weights);
+            for (int i = 0; i < mean.length; i++) {
+                mean[i] += SHARPER * share * (proposal.logits()[i] + INSIDE * mask.pixels()[i]);
             }
         }
-        return weights > 0 ? Optional.of(mean) : Optional.empty();
+        return fitting.stream().max(Comparator.comparingDouble(this::weight)).map(best -> best.with(mean));
+    }
+
+    private double weight(Proposal proposal) {
+        double agreement = agreement(proposal.logits());
+        return agreement < LEAST_AGREEMENT ? 0 : Math.pow(proposal.score(), SURE) * Math.pow(agreement, AGREEING);
     }
 
     private double agreement(float[] logits) {

@@ -1,115 +1,119 @@
 package io.flowcut.activities.outline;
 
-import io.flowcut.activities.crf.CrfStep;
+import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.FrameMasksCodec;
-import io.flowcut.activities.step.FrameStep;
-import io.flowcut.activities.step.Lending;
+import io.flowcut.activities.matching.TrackBuilder;
+import io.flowcut.activities.matching.VideoMatching;
+import io.flowcut.activities.matching.VideoMotion;
+import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.activities.video.RgbImage;
+import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.IntConsumer;
 
-/**
- * Masks whose outlines a network draws, after a conditional random field drew them. Frames are worked on in groups, which begin
- * at the same frames whatever is computed together.
- */
-public final class OutlineStep implements FrameStep<OutlineStep.Input> {
+/** The masks of a stretch of a video with outlines by a network, from those that a conditional random field drew. Not thread-safe. */
+public final class OutlineStep {
     /** To be raised whenever the same masks and frames give other outlines. */
-    private static final int VERSION = 3;
-    /** Frames that vote on each other's outlines. */
-    private static final int GROUP = 8;
+    private static final int VERSION = 4;
 
-    private final FrameRange frames;
-    private final CrfStep refining;
-    private final Lending<Outliner> outliners;
+    /** Pixels that pictures are reduced to, for all those of a shot are in memory. */
+    private static final double MOST_PIXELS = 1024 * 576;
+
+    /** Memory for the views and memories that SAM keeps, and for the flow of a span. */
+    private static final long KEPT_BYTES = 200L << 20;
+
+    /** Not the user's: other settings of the matching are not to ask SAM again. */
+    private static final MatchingConfig MATCHING = MatchingConfig.DEFAULT;
+
+    private final VideoInfo video;
+    private final FrameSource source;
+    private final ChunkedRecords refined;
+    private final VideoMotion motion;
+    private final int width;
+    private final int height;
     private final FrameMasksCodec codec = new FrameMasksCodec();
-    private Optional<Group> group = Optional.empty();
 
-    /** A frame, and the group that it is of. */
-    public record Input(Group group, int place) {}
-
-    /**
-     * @param refining closed with this
-     * @param outliners make outliners, which are used by one thread at a time and closed with this
-     */
-    public OutlineStep(FrameRange frames, CrfStep refining, Supplier<Outliner> outliners) {
-        this.frames = frames;
-        this.refining = refining;
-        this.outliners = new Lending<>(outliners, Outliner::close);
+    /** @param refined masks from the first frame of the stretch on, as is the motion; all stay open */
+    public OutlineStep(VideoInfo video, FrameSource source, ChunkedRecords refined, VideoMotion motion) {
+        this.video = video;
+        this.source = source;
+        this.refined = refined;
+        this.motion = motion;
+        double scale = Math.min(1, Math.sqrt(MOST_PIXELS / video.width() / video.height()));
+        width = (int) Math.ceil(scale * video.width());
+        height = (int) Math.ceil(scale * video.height());
     }
 
     /**
-     * The key of the masks of a chunk.
+     * The key of the masks of a stretch.
      *
-     * @param refined key of the masks that a conditional random field would draw
+     * @param read keys of the shots of the video, and of the refined masks
      * @param network identity of the network
      */
-    public static StepKey key(StepKey refined, String network) {
-        return StepKey.of("outline", VERSION).input(refined.hex()).input(network);
+    public static StepKey key(List<StepKey> read, FrameRange stretch, String network) {
+        StepKey key =
+                StepKey.of("outline", VERSION).frames(stretch).input(network).input("tracks " + VideoMatching.VERSION);
+        for (StepKey input : read) {
+            key = key.input(input.hex());
+        }
+        return key;
     }
 
-    /** Frames in a row, computed when the first of them is asked for. */
-    public final class Group {
-        private final List<CrfStep.Input> inputs;
-        private List<byte[]> records = List.of();
+    /** Memory that a stretch takes while it is in work. */
+    public static long bytes(VideoInfo video, FrameRange stretch) {
+        return KEPT_BYTES + 3L * stretch.size() * (long) Math.min(MOST_PIXELS, (double) video.width() * video.height());
+    }
 
-        private Group(List<CrfStep.Input> inputs) {
-            this.inputs = inputs;
-        }
-
-        private synchronized byte[] record(int place) {
-            if (records.isEmpty()) {
-                List<FrameMasks> masks = inputs.stream().map(refining::refine).toList();
-                records = outliners
-                        .with(outliner -> outliner.process(
-                                inputs.stream().map(CrfStep.Input::picture).toList(), masks))
-                        .stream()
-                        .map(codec::encode)
-                        .toList();
+    /**
+     * A record for each frame.
+     *
+     * @param shots the first frame of each shot of the video
+     * @param progress told the finished frames, also while their number stays
+     */
+    public List<byte[]> process(FrameRange stretch, List<Integer> shots, Outliner outliner, IntConsumer progress) {
+        List<byte[]> records = new ArrayList<>();
+        while (records.size() < stretch.size()) {
+            int first = stretch.first() + records.size();
+            int end = shots.stream().filter(cut -> cut > first).reduce(stretch.end(), Math::min);
+            for (List<FrameMask> masks : outliner.process(read(first, end), () -> progress.accept(records.size()))) {
+                records.add(
+                        codec.encode(resized(stretch.first() + records.size(), masks, video.width(), video.height())));
             }
-            return records.get(place);
         }
+        return records;
     }
 
-    @Override
-    public Input read(int frame) {
-        int place = (frame - frames.first()) % GROUP;
-        if (place == 0) {
-            List<CrfStep.Input> inputs = new ArrayList<>(GROUP);
-            for (int next = frame; next < Math.min(frames.end(), frame + GROUP); next++) {
-                inputs.add(refining.read(next));
-            }
-            group = Optional.of(new Group(inputs));
+    private Shot read(int first, int end) {
+        List<RgbImage> pictures = new ArrayList<>();
+        List<List<FrameMask>> masks = new ArrayList<>();
+        TrackBuilder tracks = new TrackBuilder(MATCHING);
+        for (int frame = first; frame < end; frame++) {
+            RgbImage picture = source.read(frame);
+            boolean fits = picture.width() == width && picture.height() == height;
+            pictures.add(fits ? picture : new RgbImage(width, height, PlaneFilter.pixels(picture, width, height)));
+            FrameMasks found =
+                    resized(frame - first, codec.decode(refined.next()).masks(), width, height);
+            masks.add(found.masks());
+            tracks.add(found.from(MATCHING.minMaskScore()), motion.next());
         }
-        return new Input(group.orElseThrow(), place);
+        return new Shot(first, pictures, masks, tracks.finish());
     }
 
-    @Override
-    public List<byte[]> compute(List<Input> inputs) {
-        return inputs.stream().map(input -> input.group().record(input.place())).toList();
-    }
-
-    @Override
-    public int batch() {
-        return GROUP;
-    }
-
-    @Override
-    public long bytes() {
-        return refining.bytes();
-    }
-
-    @Override
-    public int place() {
-        return refining.place();
-    }
-
-    @Override
-    public void close() {
-        outliners.close();
-        refining.close();
+    private static FrameMasks resized(int frame, List<FrameMask> masks, int width, int height) {
+        return new FrameMasks(
+                frame,
+                width,
+                height,
+                masks.stream()
+                        .map(mask -> mask.resized(width, height))
+                        .filter(mask -> mask.mask().area() > 0)
+                        .toList());
     }
 }

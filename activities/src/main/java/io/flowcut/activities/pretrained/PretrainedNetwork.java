@@ -63,7 +63,7 @@ public final class PretrainedNetwork implements AutoCloseable {
         try (NDManager scope = manager.newSubManager()) {
             NDArray input = EngineArrays.create(scope, pictures.values(), new Shape(pictures.shape()));
             NDArray features = Pass.withoutGradients(() -> network.process(new Pass(scope, DataType.FLOAT32), input));
-            return new Tensor(features.getShape().getShape(), features.toFloatArray());
+            return EngineArrays.tensor(features);
         }
     }
 

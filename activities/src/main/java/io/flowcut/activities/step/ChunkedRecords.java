@@ -5,6 +5,7 @@ import io.flowcut.activities.storage.StepKey;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Records of a step over a whole video, from its chunks; one chunk is open at a time. Not thread-safe. */
@@ -14,6 +15,7 @@ public final class ChunkedRecords implements AutoCloseable {
     private final Iterator<StepKey> keys;
     private @Nullable Records open;
     private int left;
+    private int skipped;
 
     /**
      * @param chunks chunks in the order of the video, without holes
@@ -25,10 +27,22 @@ public final class ChunkedRecords implements AutoCloseable {
         this.keys = keys.iterator();
     }
 
+    /** The records from a frame of the first chunk on. */
+    public static ChunkedRecords from(
+            int frame, RecordStore store, List<FrameRange> chunks, Function<FrameRange, StepKey> key) {
+        ChunkedRecords records =
+                new ChunkedRecords(store, chunks, chunks.stream().map(key).toList());
+        records.skipped = frame - chunks.get(0).first();
+        return records;
+    }
+
     public byte[] next() {
         if (open == null) {
             open = Records.open(store, keys.next());
             left = chunks.next().size();
+        }
+        for (; skipped > 0; skipped--, left--) {
+            open.next();
         }
         byte[] record = open.next();
         if (--left == 0) {

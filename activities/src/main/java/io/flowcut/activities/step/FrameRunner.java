@@ -7,6 +7,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,40 @@ public final class FrameRunner {
     }
 
     /**
+     * Runs a step that needs all of its frames at once, on the calling thread. It takes too long for a process that is about to end.
+     *
+     * @param bytes memory that it takes, which is waited for
+     * @param step gives a record for each frame, and tells meanwhile how many are finished
+     * @throws FlowCutException as {@link #run}
+     */
+    public StepStats runWhole(
+            StepKey key,
+            FrameRange frames,
+            long bytes,
+            Function<IntConsumer, List<byte[]>> step,
+            RecordStore store,
+            StepProgress progress) {
+        if (store.has(key.hex())) {
+            return new StepStats(key.step(), 0, frames.size(), 0);
+        }
+        acquire(bytes, () -> progress.finished(0));
+        try (SharedTime.Share time = workers.time().begin()) {
+            List<byte[]> records =
+                    step.apply(done -> progress.done(new StepStats(key.step(), done, 0, time.seconds())));
+            store.write(key.hex(), out -> {
+                for (byte[] record : records) {
+                    Records.append(out, record);
+                }
+            });
+            return new StepStats(key.step(), frames.size(), 0, time.seconds());
+        } catch (OutOfMemoryError e) {
+            throw outOfMemory(key, frames, e);
+        } finally {
+            workers.release(bytes);
+        }
+    }
+
+    /**
      * Computes all parts of a video, which take the place of frames, and hands their records over in order.
      *
      * @param parts their number
@@ -97,11 +133,26 @@ public final class FrameRunner {
                             record -> Records.append(out, record),
                             written -> progress.done(new StepStats(key.step(), written, 0, time.seconds()))));
         } catch (OutOfMemoryError e) {
-            throw new FlowCutException(
-                    ErrorType.OUT_OF_MEMORY,
-                    "step " + key.step() + ", frames " + frames.first() + " to " + (frames.end() - 1)
-                            + ": out of memory: " + e.getMessage(),
-                    e);
+            throw outOfMemory(key, frames, e);
+        }
+    }
+
+    private static FlowCutException outOfMemory(StepKey key, FrameRange frames, OutOfMemoryError e) {
+        return new FlowCutException(
+                ErrorType.OUT_OF_MEMORY,
+                "step " + key.step() + ", frames " + frames.first() + " to " + (frames.end() - 1) + ": out of memory: "
+                        + e.getMessage(),
+                e);
+    }
+
+    /** @param alive run while it waits, which may be for minutes behind a step that is run whole */
+    private void acquire(long bytes, Runnable alive) {
+        try {
+            while (!workers.acquire(bytes, Duration.ofSeconds(5))) {
+                alive.run();
+            }
+        } catch (InterruptedException e) {
+            throw interrupted();
         }
     }
 
@@ -128,7 +179,8 @@ public final class FrameRunner {
         /** @param progress told how many frames are written */
         void handTo(Sink records, IntConsumer progress) throws IOException {
             for (int written = 0; written < frames.size(); ) {
-                readAhead();
+                int soFar = written;
+                readAhead(() -> report(progress, soFar));
                 Batch<I> batch = batches.getFirst();
                 for (byte[] record : batch.await()) {
                     // Before the write, which an interrupted thread cannot do.
@@ -156,12 +208,12 @@ public final class FrameRunner {
         }
 
         /** Reads while there is room, at least what is written next. */
-        private void readAhead() {
+        private void readAhead(Runnable alive) {
             while (batches.size() <= workers.threads() && next < frames.end()) {
                 int end = Math.min(frames.end(), next + batchSize);
                 long bytes = step.bytes() * (end - next);
                 if (batches.isEmpty()) {
-                    acquire(bytes);
+                    acquire(bytes, alive);
                 } else if (!workers.tryAcquire(bytes)) {
                     return;
                 }
@@ -177,14 +229,6 @@ public final class FrameRunner {
                     next = frames.end();
                 }
                 handOver();
-            }
-        }
-
-        private void acquire(long bytes) {
-            try {
-                workers.acquire(bytes);
-            } catch (InterruptedException e) {
-                throw interrupted();
             }
         }
 

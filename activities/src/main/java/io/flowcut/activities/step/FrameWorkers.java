@@ -1,6 +1,7 @@
 package io.flowcut.activities.step;
 
 import io.flowcut.activities.natives.NativeLibraries;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.Executor;
 import java.util.concurrent.PriorityBlockingQueue;
@@ -90,18 +91,25 @@ public final class FrameWorkers implements AutoCloseable {
     /**
      * Takes memory, and waits for it. Only for callers that hold none: those that hold some would wait for each other.
      *
+     * @return false when it was not there in time
      * @throws InterruptedException when the thread is interrupted; nothing is taken then
      */
-    synchronized void acquire(long bytes) throws InterruptedException {
+    synchronized boolean acquire(long bytes, Duration patience) throws InterruptedException {
+        long end = System.nanoTime() + patience.toNanos();
         waiting++;
         try {
             while (!fits(bytes)) {
-                wait();
+                long left = end - System.nanoTime();
+                if (left <= 0) {
+                    return false;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, left);
             }
         } finally {
             waiting--;
         }
         take(bytes);
+        return true;
     }
 
     /** Takes memory if it is there and nobody waits for some. */

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.within;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.mask.ColourHistogram;
+import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
+import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.nio.charset.StandardCharsets;
@@ -248,5 +250,28 @@ class TrackBuilderTest {
             }
         }
         return new FlowPair(Optional.of(on), Optional.of(back));
+    }
+
+    private static FrameMask known(int x, int since, int number) {
+        return new FrameMask(Scene.box(x, 20), 0.8, ColourHistogram.NONE, new Identity(since, number));
+    }
+
+    @Test
+    void identitiesHoldAgainstTheFlowAndGoOnInTheNextStretch() {
+        // The objects change places in frame 3; from frame 6 on they have other numbers.
+        List<Track> tracks = track(
+                9,
+                t -> new FrameMasks(
+                        t,
+                        Scene.frame(t).width(),
+                        Scene.frame(t).height(),
+                        t < 6
+                                ? List.of(known(t < 3 ? 10 : 70, 0, 0), known(t < 3 ? 70 : 10, 0, 1))
+                                : List.of(known(10, 6, 0), known(70, 6, 1))),
+                TrackBuilderTest::still);
+        assertThat(tracks).hasSize(2);
+        assertThat(tracks.get(0).masks())
+                .hasSize(9)
+                .allSatisfy(mask -> assertThat(mask.mask()).isEqualTo(Scene.box(mask.frame() < 3 ? 10 : 70, 20)));
     }
 }

@@ -8,7 +8,6 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.FrameMasksCodec;
-import io.flowcut.activities.matching.VideoMatching.Chunk;
 import io.flowcut.activities.step.FakeProgress;
 import io.flowcut.activities.step.StepRecords;
 import io.flowcut.activities.storage.FileArtifactStore;
@@ -116,6 +115,8 @@ class VideoMatchingTest {
                         FlowCutException.class, lost -> assertThat(lost.type()).isEqualTo(ErrorType.LOST_ARTIFACT));
     }
 
+    private record Chunk(FrameRange frames, StepKey flow, StepKey masks) {}
+
     /** A box that moves, and speckles of a low score that nothing matches. */
     private Chunk chunk(int first, int end, int frames) {
         FrameRange range = new FrameRange(first, end);
@@ -136,7 +137,7 @@ class VideoMatchingTest {
                 t -> CoarseFlow.encode(new FlowPair(
                         t == frames - 1 ? Optional.empty() : Optional.of(Scene.motion(STEP, 0)),
                         t == 0 ? Optional.empty() : Optional.of(Scene.motion(-STEP, 0)))));
-        return new Chunk(range, flow, masks, List.of(flow, masks));
+        return new Chunk(range, flow, masks);
     }
 
     private StepKey records(String step, FrameRange range, IntFunction<byte[]> record) {
@@ -167,6 +168,14 @@ class VideoMatchingTest {
                 new MatchingConfig(4, 0.3, 40, 2, minMask, 0),
                 d.prediction(),
                 d.dataset());
-        return new VideoMatching(store).process(video, chunks, List.of(0), config, progress);
+        VideoMatching.Sources sources = new VideoMatching.Sources(
+                chunks.stream()
+                        .map(chunk -> new VideoMatching.Chunk(chunk.frames(), chunk.flow()))
+                        .toList(),
+                chunks.stream()
+                        .map(chunk -> new VideoMatching.Chunk(chunk.frames(), chunk.masks()))
+                        .toList(),
+                chunks.stream().map(Chunk::masks).toList());
+        return new VideoMatching(store).process(video, sources, List.of(0), config, progress);
     }
 }

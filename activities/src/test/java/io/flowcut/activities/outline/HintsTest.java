@@ -2,13 +2,15 @@ package io.flowcut.activities.outline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.layers.Tensor;
 import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.activities.pretrained.sam.Prompt;
 import io.flowcut.activities.pretrained.sam.Proposal;
 import io.flowcut.activities.video.PlaneFilter;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -60,20 +62,29 @@ class HintsTest {
     }
 
     /** What SAM may have meant: masks, and how sure it is of each. */
-    private static Proposal proposal(float[] scores, Rle... answers) {
-        float[] masks = new float[answers.length * SIDE * SIDE];
+    static List<Proposal> proposal(float[] scores, Rle... answers) {
+        List<Proposal> proposals = new ArrayList<>();
         for (int k = 0; k < answers.length; k++) {
-            byte[] answer = answers[k].decode().pixels();
-            for (int i = 0; i < answer.length; i++) {
-                masks[k * answer.length + i] = answer[i] != 0 ? 1 : -1;
-            }
+            float[] logits = new float[SIDE * SIDE];
+            Arrays.fill(logits, -5);
+            answers[k].forEachPixel(pixel -> logits[pixel] = 5);
+            proposals.add(new Proposal(logits, scores[k], 1, new float[0]));
         }
-        return new Proposal(new Tensor(new long[] {answers.length, SIDE, SIDE}, masks), scores, 1);
+        return proposals;
     }
 
-    private static Rle answer(Rle mask, Proposal proposal) {
-        return Rle.encode(
-                BinaryMask.likely(new Hints(mask).answer(List.of(proposal)).orElseThrow(), SIDE, SIDE));
+    /** A drawing of a frame that is as large as a plane of SAM's. */
+    static Drawn drawn(int frame, Rle outline) {
+        return new Drawn(
+                new View(frame, new Box(0, 0, SIDE, SIDE)),
+                proposal(new float[] {1}, outline).get(0),
+                SIDE,
+                SIDE);
+    }
+
+    private static Rle answer(Rle mask, List<Proposal> proposals) {
+        return Rle.encode(BinaryMask.likely(
+                new Hints(mask).answer(proposals).orElseThrow().logits(), SIDE, SIDE));
     }
 
     @Test
@@ -94,7 +105,7 @@ class HintsTest {
 
     @Test
     void theGroundBehindAMaskIsNoAnswer() {
-        Proposal ground = proposal(new float[] {1}, rectangle(0, 0, SIDE, SIDE));
-        assertThat(new Hints(rectangle(20, 20, 40, 40)).answer(List.of(ground))).isEmpty();
+        List<Proposal> ground = proposal(new float[] {1}, rectangle(0, 0, SIDE, SIDE));
+        assertThat(new Hints(rectangle(20, 20, 40, 40)).answer(ground)).isEmpty();
     }
 }

@@ -6,11 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.Way;
 import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.natives.NativeLibraries;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -24,11 +23,12 @@ class VoteTest {
         NativeLibraries.load();
     }
 
-    private static Drawn drawn(Rle mask, Rle outline) {
-        float[] logits = new float[SIDE * SIDE];
-        Arrays.fill(logits, -5);
-        outline.forEachPixel(pixel -> logits[pixel] = 5);
-        return new Drawn(mask, new Box(0, 0, SIDE, SIDE), logits);
+    private static Vote.Claim claim(Rle outline, Way way, Optional<Rle> track) {
+        return new Vote.Claim(List.of(new Voice(HintsTest.drawn(0, outline), way, 1)), track);
+    }
+
+    private static List<Rle> vote(Vote.Claim... claims) {
+        return Vote.on(List.of(claims), SIDE, SIDE);
     }
 
     /** A field of half the size, by which all moves so many pixels of the frame to the right. */
@@ -43,50 +43,22 @@ class VoteTest {
     @Test
     void outlinesComeAlongTheFlowOfSeveralFrames() {
         Way step = Way.of(moving(-6), moving(6), 1);
-        Vote vote = new Vote(List.of(rectangle(42, 30, 82, 70)));
-        vote.add(List.of(drawn(WITH_SHADOW, OBJECT)), step.then(step), 1);
-        assertThat(vote.finish()).containsExactly(rectangle(42, 30, 82, 60));
+        assertThat(vote(claim(OBJECT, step.then(step), Optional.of(rectangle(42, 30, 82, 70)))))
+                .containsExactly(rectangle(42, 30, 82, 60));
     }
 
     @Test
-    void theMaskStaysWhereTheFlowDoesNotLeadBack() {
-        Vote vote = new Vote(List.of(WITH_SHADOW));
-        vote.add(List.of(drawn(WITH_SHADOW, rectangle(25, 25, 70, 60))), Way.of(moving(0), moving(20), 1), 1);
-        assertThat(vote.finish()).containsExactly(WITH_SHADOW);
+    void theTrackDecidesWhereTheFlowDoesNotLeadBack() {
+        assertThat(vote(claim(rectangle(25, 25, 70, 60), Way.of(moving(0), moving(20), 1), Optional.of(WITH_SHADOW))))
+                .containsExactly(WITH_SHADOW);
     }
 
     @Test
-    void aWrongAnswerIsOutvoted() {
-        Vote vote = new Vote(List.of(WITH_SHADOW));
-        for (Rle outline : List.of(OBJECT, rectangle(22, 30, 50, 70), OBJECT)) {
-            vote.add(List.of(drawn(WITH_SHADOW, outline)), Way.staying(), 1);
-        }
-        assertThat(vote.finish()).containsExactly(OBJECT);
-    }
-
-    @Test
-    void piecesWithOneOutlineAreOneObjectAndWhatWasNotDrawnStays() {
-        Rle left = rectangle(30, 30, 63, 60);
-        Rle right = rectangle(63, 30, 70, 60);
-        Rle other = rectangle(90, 90, 100, 100);
-        Vote vote = new Vote(List.of(left, right, other));
-        vote.add(List.of(drawn(left, OBJECT), drawn(right, OBJECT)), Way.staying(), 1);
-        assertThat(vote.finish()).containsExactly(OBJECT, rectangle(0, 0, 0, 0), other);
-    }
-
-    @Test
-    void aMaskThatLostMostOfItsObjectGetsItBackFromAnotherFrame() {
-        Vote vote = new Vote(List.of(rectangle(30, 30, 40, 40)));
-        vote.add(List.of(drawn(WITH_SHADOW, OBJECT)), Way.staying(), 1);
-        assertThat(vote.finish()).containsExactly(OBJECT);
-    }
-
-    @Test
-    void aSmallPieceInAnotherFrameTakesNothingFromAWholeMask() {
-        Rle piece = rectangle(30, 30, 40, 40);
-        Vote vote = new Vote(List.of(OBJECT));
-        vote.add(List.of(drawn(piece, piece)), Way.staying(), 1);
-        assertThat(vote.finish()).containsExactly(OBJECT);
+    void ofTwoClaimsToOneObjectTheFirstGetsAll() {
+        assertThat(vote(
+                        claim(OBJECT, Way.staying(), Optional.empty()),
+                        claim(WITH_SHADOW, Way.staying(), Optional.empty())))
+                .containsExactly(OBJECT, rectangle(0, 0, 0, 0));
     }
 
     @Test
@@ -94,8 +66,7 @@ class VoteTest {
         BinaryMask noisy = OBJECT.decode();
         noisy.pixels()[40 * SIDE + 40] = 0;
         noisy.pixels()[65 * SIDE + 40] = 1;
-        Vote vote = new Vote(List.of(WITH_SHADOW));
-        vote.add(List.of(drawn(WITH_SHADOW, Rle.encode(noisy))), Way.staying(), 1);
-        assertThat(vote.finish()).containsExactly(OBJECT);
+        assertThat(vote(claim(Rle.encode(noisy), Way.staying(), Optional.empty())))
+                .containsExactly(OBJECT);
     }
 }

@@ -24,7 +24,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -428,5 +430,34 @@ class FrameRunnerTest {
         assertThatThrownBy(() -> runner.run(KEY, FRAMES, () -> lazy, new FileArtifactStore(root), new FakeProgress(1)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage("0 records for 1 frames");
+    }
+
+    @Test
+    void aStepThatIsRunWholeLeavesNothingWhenItsProcessEndsAndIsReusedWhenItIsDone() {
+        FrameWorkers workers = FrameWorkers.none();
+        FrameRunner runner = new FrameRunner(workers);
+        FileArtifactStore store = new FileArtifactStore(root);
+        Function<IntConsumer, List<byte[]>> step = finished -> {
+            finished.accept(0);
+            return IntStream.range(FRAMES.first(), FRAMES.end())
+                    .mapToObj(frame -> new byte[] {(byte) frame})
+                    .toList();
+        };
+        FakeProgress ending = new FakeProgress(1, frames -> {
+            throw new StepStoppedException(StepStoppedException.Reason.DRAINING, "ends");
+        });
+
+        assertThatThrownBy(() -> runner.runWhole(KEY, FRAMES, 100, step, store, ending))
+                .isInstanceOf(StepStoppedException.class);
+        assertThat(workers.used()).isZero();
+        assertThat(runner.runWhole(KEY, FRAMES, 100, step, store, new FakeProgress(1))
+                        .computed())
+                .isEqualTo(13);
+        assertThat(runner.runWhole(KEY, FRAMES, 100, step, store, ending).reused())
+                .isEqualTo(13);
+        try (ChunkedRecords records = ChunkedRecords.from(32, store, List.of(FRAMES, FRAMES), chunk -> KEY)) {
+            assertThat(records.next()).containsExactly(32);
+            assertThat(records.next()).containsExactly(20);
+        }
     }
 }

@@ -56,10 +56,16 @@ class HubModelsTest {
     }
 
     @Test
-    void outlinesBySamAreSaidToBeSo() throws IOException {
+    void outlinesBySamAreSaidToBeSoAndAreDrawnOnce() throws IOException {
         add("facebook/sam2.1-hiera-tiny");
         Outputs.Run run = label("outline.model=sam2.1-hiera-tiny");
         assertThat(run.json().get("tracks").asInt()).isPositive();
         assertThat(run.json().get("labelledBy").asText()).isEqualTo("flowcut, outlines by sam2.1-hiera-tiny");
+
+        Outputs.Run again = label("outline.model=sam2.1-hiera-tiny");
+        assertThat(again.json().get("steps"))
+                .filteredOn(step -> step.get("step").asText().equals("crf"))
+                .singleElement()
+                .satisfies(step -> assertThat(step.get("reused").asInt()).isEqualTo(FRAMES));
     }
 }

@@ -17,6 +17,22 @@ public record OutlineConfig(
 
     public static final OutlineConfig DEFAULT = new OutlineConfig(CRF);
 
+    /** Frames through which a network follows objects at a time; memory grows with them, and what a lost host costs. */
+    private static final int LONGEST_STRETCH = 128;
+
+    /** How a video is cut for its outlines: into its chunks, or for a network into stretches of equal length. */
+    public ChunkConfig stretches(ChunkConfig chunk, int videoFrames) {
+        if (!byNetwork()) {
+            return chunk;
+        }
+        int count = (videoFrames + LONGEST_STRETCH - 1) / LONGEST_STRETCH;
+        return new ChunkConfig(
+                (videoFrames + count - 1) / count,
+                chunk.parallelism(),
+                chunk.heartbeatTimeout(),
+                chunk.maxPreemptions());
+    }
+
     /** The model without the folder that it lies in. */
     public String name() {
         return model.substring(model.lastIndexOf('/') + 1);

@@ -21,6 +21,7 @@ final class ChunkPass {
 
     private final VideoInfo info;
     private final PipelineConfig config;
+    private final ChunkConfig cut;
     private final List<Step> steps;
     private final VideoActivities activities;
     private final WorkflowStatus status;
@@ -32,20 +33,23 @@ final class ChunkPass {
 
     /**
      * @param from where the pass begins
+     * @param cut how the video is cut for this pass
      * @param steps the steps of this pass
      */
     ChunkPass(
             VideoCheckpoint from,
             PipelineConfig config,
+            ChunkConfig cut,
             List<Step> steps,
             VideoActivities activities,
             WorkflowStatus status) {
         info = from.info();
         this.config = config;
+        this.cut = cut;
         this.steps = steps;
         this.activities = activities;
         this.status = status;
-        progress = new ChunkProgress(from, config.chunk(), config.steps(), steps);
+        progress = new ChunkProgress(from, config.chunk(), cut, config.steps(), steps);
         first = from.nextChunk();
         lookedUpTo = first;
     }
@@ -55,7 +59,7 @@ final class ChunkPass {
     }
 
     int chunks() {
-        return config.chunk().chunks(info.frames());
+        return cut.chunks(info.frames());
     }
 
     /**
@@ -65,15 +69,15 @@ final class ChunkPass {
      * @return the first chunk that was not begun, because the history is full; the number of chunks when all are done
      */
     int run(Consumer<ChunkRequest> work) {
-        ChunkConfig chunks = config.chunk();
-        return new ChunkWindow(chunks(), chunks.parallelism()).run(first, this::isMissing, chunk -> {
+
+        return new ChunkWindow(chunks(), cut.parallelism()).run(first, this::isMissing, chunk -> {
             work.accept(new ChunkRequest(info, frames(chunk), config));
             progress.passed(chunk);
         });
     }
 
     private FrameRange frames(int chunk) {
-        return FrameRange.ofChunk(chunk, config.chunk().frames(), info.frames());
+        return FrameRange.ofChunk(chunk, cut.frames(), info.frames());
     }
 
     private boolean isMissing(int chunk) {

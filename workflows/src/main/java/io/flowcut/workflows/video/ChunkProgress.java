@@ -12,6 +12,7 @@ import java.util.Map;
 final class ChunkProgress {
     private final VideoInfo info;
     private final ChunkConfig config;
+    private final ChunkConfig cut;
     private final int stepsOfAChunk;
     private final int stepsOfThePass;
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
@@ -20,16 +21,18 @@ final class ChunkProgress {
 
     /**
      * @param from where the pass begins
+     * @param cut how the video is cut for this pass; steps are counted by the chunks of the settings all the same
      * @param steps all steps of a chunk
      * @param pass those of this pass; all chunks have passed the ones before them
      */
-    ChunkProgress(VideoCheckpoint from, ChunkConfig config, ChunkSteps steps, List<Step> pass) {
+    ChunkProgress(VideoCheckpoint from, ChunkConfig config, ChunkConfig cut, ChunkSteps steps, List<Step> pass) {
         info = from.info();
         this.config = config;
+        this.cut = cut;
         stepsOfAChunk = steps.all().size();
         stepsOfThePass = pass.size();
         int earlier = steps.all().indexOf(pass.get(0));
-        stepsDone = (long) earlier * chunks() + (long) stepsOfThePass * from.nextChunk();
+        stepsDone = (long) earlier * chunks() + stepsOfThePass * chunksBefore(from.nextChunk());
         stepFrames = (long) earlier * info.frames() + (long) stepsOfThePass * framesBefore(from.nextChunk());
         from.stats().forEach(this::note);
     }
@@ -39,7 +42,11 @@ final class ChunkProgress {
     }
 
     private long framesBefore(int chunk) {
-        return Math.min((long) chunk * config.frames(), info.frames());
+        return Math.min((long) chunk * cut.frames(), info.frames());
+    }
+
+    private long chunksBefore(int chunk) {
+        return config.chunks((int) framesBefore(chunk));
     }
 
     /** Takes note of what a step did. */
@@ -49,7 +56,7 @@ final class ChunkProgress {
 
     /** Takes note that a chunk has passed the steps of this pass. */
     void passed(int chunk) {
-        stepsDone += stepsOfThePass;
+        stepsDone += stepsOfThePass * (chunksBefore(chunk + 1) - chunksBefore(chunk));
         stepFrames += stepsOfThePass * (framesBefore(chunk + 1) - framesBefore(chunk));
     }
 

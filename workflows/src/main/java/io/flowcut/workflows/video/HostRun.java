@@ -16,7 +16,9 @@ import io.temporal.workflow.Workflow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Runs the steps of a chunk on one host, where they hand their results to each other. When the host is lost, they begin again on
@@ -43,25 +45,48 @@ final class HostRun {
         this.stats = stats;
     }
 
+    /** The steps before objects are found. */
     void process(ChunkRequest chunk) {
+        run(
+                chunk,
+                (queue, done) -> runSteps(chunk, queue, done),
+                e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()),
+                stats);
+    }
+
+    /** Outlines by a network. They read the store alone, and what that has lost no other host has. */
+    void outline(ChunkRequest stretch) {
+        run(
+                stretch,
+                (queue, done) -> done.accept(stubs.outlining(queue).refineMasks(stretch)),
+                HostRun::isHostLost,
+                step -> stats.accept(step.as(Step.CRF.label())));
+    }
+
+    /** @param again whether another host may do better, also for what was lost from a scratch folder */
+    private void run(
+            ChunkRequest chunk,
+            BiConsumer<String, Consumer<StepStats>> steps,
+            Predicate<ActivityFailure> again,
+            Consumer<StepStats> noted) {
         int maxPreemptions = chunk.config().chunk().maxPreemptions();
         for (int start = 1; ; start++) {
             status.awaitRunning();
             boolean lastResort = maxPreemptions > 0 && start > maxPreemptions;
             List<StepStats> done = new ArrayList<>();
             try {
-                runSteps(chunk, lastResort ? TaskQueues.ON_DEMAND : TaskQueues.GPU, done::add);
-                done.forEach(stats);
+                steps.accept(lastResort ? TaskQueues.ON_DEMAND : TaskQueues.GPU, done::add);
+                done.forEach(noted);
                 return;
             } catch (ActivityFailure e) {
                 unfinished(e).ifPresent(done::add);
                 List<StepStats> lost = done.stream().map(StepStats::asLost).toList();
-                lost.forEach(stats);
+                lost.forEach(noted);
                 Workflow.getMetricsScope()
                         .counter("flowcut_frames_lost")
                         .inc(GpuUse.of(lost).lost());
                 CancellationScope.throwCanceled();
-                if (start == MOST_STARTS || !isHostLost(e)) {
+                if (start == MOST_STARTS || !again.test(e)) {
                     throw e;
                 }
             }
@@ -86,12 +111,14 @@ final class HostRun {
         }
     }
 
-    /** Whether the host does not answer, stops, or has lost what lay in its scratch folder. */
+    /** Whether the host does not answer, or stops. */
     private static boolean isHostLost(ActivityFailure failure) {
-        return failure.getCause() instanceof TimeoutFailure
-                || (failure.getCause() instanceof ApplicationFailure thrown
-                        && (thrown.getType().equals(RetryPolicy.WORKER_STOPPING)
-                                || thrown.getType().equals(ErrorType.LOST_ARTIFACT.typeName())));
+        return failure.getCause() instanceof TimeoutFailure || is(failure, RetryPolicy.WORKER_STOPPING);
+    }
+
+    private static boolean is(ActivityFailure failure, String type) {
+        return failure.getCause() instanceof ApplicationFailure thrown
+                && thrown.getType().equals(type);
     }
 
     /** What a step had done when its host gave the last sign of life. */

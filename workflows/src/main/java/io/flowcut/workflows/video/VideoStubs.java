@@ -2,7 +2,6 @@ package io.flowcut.workflows.video;
 
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ChunkConfig;
-import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.error.RetryPolicy;
 import io.temporal.activity.ActivityCancellationType;
 import io.temporal.activity.ActivityOptions;
@@ -35,12 +34,9 @@ final class VideoStubs {
                 common.toBuilder().setTaskQueue(TaskQueues.CPU).build());
     }
 
-    /** Where masks are refined: colours need no accelerator. */
-    VideoActivities refining(OutlineConfig outline) {
-        return outline.byNetwork()
-                ? Workflow.newActivityStub(
-                        VideoActivities.class, onHost(TaskQueues.GPU).build())
-                : video();
+    /** Any host that polls the queue, for outlines by a network. */
+    VideoActivities outlining(String queue) {
+        return Workflow.newActivityStub(VideoActivities.class, onHost(queue).build());
     }
 
     /** Any host that polls the queue. */

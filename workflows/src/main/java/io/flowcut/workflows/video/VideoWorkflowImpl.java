@@ -2,8 +2,11 @@ package io.flowcut.workflows.video;
 
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.ChunkSteps.Step;
+import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -105,7 +109,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         status.stage("chunks");
         ChunkRequest all = new ChunkRequest(info, new FrameRange(0, info.frames()), config);
         if (!state.objectsFound()) {
-            state = pass(request, state, config.steps().onHost(), stubs, (chunk, done) -> {
+            state = pass(request, state, config.steps().onHost(), length -> config.chunk(), stubs, (chunk, done) -> {
                 new HostRun(stubs, status, done::note).process(chunk);
             });
             status.stage("objects");
@@ -113,10 +117,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             state = state.with(stubs.video().findObjects(all));
         }
         status.stage("masks");
-        state = pass(request, state, List.of(Step.CRF), stubs, (chunk, done) -> {
-            status.awaitRunning();
-            done.note(stubs.refining(config.outline()).refineMasks(chunk));
-        });
+        state = refine(request, state, stubs);
 
         status.stage("matching");
         status.awaitRunning();
@@ -135,16 +136,37 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                 state.shots());
     }
 
+    private VideoCheckpoint refine(VideoRequest request, VideoCheckpoint from, VideoStubs stubs) {
+        PipelineConfig config = request.config();
+        OutlineConfig outline = config.outline();
+        if (outline.byNetwork() && Workflow.getVersion("stretches", Workflow.DEFAULT_VERSION, 1) == 1) {
+            return pass(
+                    request,
+                    from,
+                    List.of(Step.CRF),
+                    length -> outline.stretches(config.chunk(), length),
+                    stubs,
+                    (stretch, done) -> new HostRun(stubs, status, done::note).outline(stretch));
+        }
+        VideoActivities refining = outline.byNetwork() ? stubs.outlining(TaskQueues.GPU) : stubs.video();
+        return pass(request, from, List.of(Step.CRF), length -> config.chunk(), stubs, (chunk, done) -> {
+            status.awaitRunning();
+            done.note(refining.refineMasks(chunk));
+        });
+    }
+
     /** Takes all chunks through some of their steps, or continues as new when the history is full. */
     private VideoCheckpoint pass(
             VideoRequest request,
             VideoCheckpoint from,
             List<Step> steps,
+            IntFunction<ChunkConfig> cut,
             VideoStubs stubs,
             BiConsumer<ChunkRequest, ChunkProgress> work) {
         VideoCheckpoint distinct = withoutRepeats(from);
         frames = distinct.info().frames();
-        ChunkPass pass = new ChunkPass(distinct, request.config(), steps, stubs.video(), status);
+        ChunkPass pass = new ChunkPass(
+                distinct, request.config(), cut.apply(distinct.info().frames()), steps, stubs.video(), status);
         ChunkProgress done = pass.progress();
         progress = done;
         int next = pass.run(chunk -> work.accept(chunk, done));

@@ -14,6 +14,8 @@ import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.DatasetConfig;
+import io.flowcut.workflows.config.OutlineConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.ErrorType;
@@ -571,5 +573,34 @@ class VideoWorkflowTest {
             cancelled.add(call.toString());
             throw e;
         }
+    }
+
+    @Test
+    void outlinesByANetworkAreDrawnInStretchesWhichBeginAgainWhenTheirHostIsLost(TestWorkflowEnvironment environment) {
+        steps.frames("v", 150).behave(call -> {
+            if (call.step().equals("crf") && steps.calls("crf").size() == 1) {
+                throw ApplicationFailure.newFailure("stops", RetryPolicy.WORKER_STOPPING);
+            }
+        });
+        PipelineConfig c = config(16, 1, DatasetConfig.DEFAULT);
+        PipelineConfig outlined = new PipelineConfig(
+                c.chunk(),
+                c.flow(),
+                c.features(),
+                c.ncut(),
+                c.crf(),
+                c.matching(),
+                c.prediction(),
+                c.dataset(),
+                new OutlineConfig("sam"));
+        VideoResult result = LabellingWorkers.start(environment, steps)
+                .video(ID)
+                .labelVideo(new VideoRequest(video("v"), outlined, Optional.empty()));
+
+        assertThat(steps.calls("crf")).containsExactly("crf v 0", "crf v 0", "crf v 75");
+        assertThat(steps.calls())
+                .filteredOn(call -> call.step().equals("crf"))
+                .allMatch(call -> call.taskQueue().equals(TaskQueues.GPU));
+        assertThat(result.stats()).contains(new StepStats("crf", 150, 0, 1.0));
     }
 }

@@ -53,8 +53,7 @@ final class HieraBlock extends Layer {
     /** (H, W, in) to (H, W, out), or half of H and W. */
     NDArray apply(Pass pass, NDArray tokens) {
         NDArray normal = before.apply(pass, tokens);
-        NDArray kept =
-                shortcut.map(map -> pool(map(pass, map, normal, form.out))).orElse(tokens);
+        NDArray kept = shortcut.map(map -> pool(map.applyToMany(pass, normal))).orElse(tokens);
         NDArray x = kept.add(pass.apart(normal, this::attend));
         Shape shape = x.getShape();
         NDArray rows = x.reshape(-1, form.out);
@@ -67,7 +66,7 @@ final class HieraBlock extends Layer {
     }
 
     private NDArray think(Pass pass, NDArray x) {
-        return narrowing.apply(pass, Activation.gelu(widening.apply(pass, between.apply(pass, x))));
+        return narrowing.applyToMany(pass, Activation.gelu(widening.applyToMany(pass, between.apply(pass, x))));
     }
 
     private NDArray attend(Pass pass, NDArray x) {
@@ -75,7 +74,7 @@ final class HieraBlock extends Layer {
         long width = x.getShape().get(1);
         long window = form.window == 0 ? Math.max(height, width) : form.window;
         int out = form.out;
-        NDArray all = map(pass, asked, pad(x, window), 3 * out);
+        NDArray all = asked.applyToMany(pass, pad(x, window));
         NDArray queries = pool(all.get(":, :, :" + out));
         long asking = form.halves ? window / 2 : window;
         NDArray seen = Attention.attend(
@@ -84,13 +83,7 @@ final class HieraBlock extends Layer {
                 windows(all.get(":, :, " + 2 * out + ":"), window));
         NDArray picture = picture(seen, queries.getShape(), asking);
         NDArray real = form.halves ? cut(picture, height / 2, width / 2) : cut(picture, height, width);
-        return map(pass, mixed, real, out);
-    }
-
-    /** Maps (H, W, in) to (H, W, out). As one long list of tokens it is a single product, which adds the shift as well. */
-    private static NDArray map(Pass pass, Dense map, NDArray x, int out) {
-        Shape shape = x.getShape();
-        return map.apply(pass, x.reshape(-1, shape.get(2))).reshape(shape.get(0), shape.get(1), out);
+        return mixed.applyToMany(pass, real);
     }
 
     /** Zeros below and to the right, up to whole windows. */

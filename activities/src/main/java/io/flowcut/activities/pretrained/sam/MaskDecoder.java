@@ -46,8 +46,9 @@ final class MaskDecoder extends Layer {
      * @param masks (N, masks, pixels) in the order of {@link Quarters}
      * @param scores (N, masks)
      * @param objectScores (N, 1)
+     * @param tokens (N, masks, C), which drew the masks
      */
-    record Drawn(NDArray masks, NDArray scores, NDArray objectScores) {}
+    record Drawn(NDArray masks, NDArray scores, NDArray objectScores, NDArray tokens) {}
 
     /** @param config the part of config.json that is about it */
     MaskDecoder(JsonNode config) {
@@ -90,17 +91,18 @@ final class MaskDecoder extends Layer {
     /**
      * Draws the masks of prompts.
      *
+     * @param places (P, C), where each token of the picture lies
      * @param prompts their tokens (N, T, C)
      * @param known what their masks add to the picture, (N, P, C) or (1, 1, C)
      */
-    Drawn process(Pass pass, Features picture, NDArray prompts, NDArray known) {
+    Drawn process(Pass pass, Features picture, NDArray places, NDArray prompts, NDArray known) {
         long count = prompts.getShape().get(0);
         NDArray own = NDArrays.concat(new NDList(pass.exact(object), pass.exact(score), pass.exact(masks)));
         long length = own.getShape().get(0);
         NDArray tokens = own.expandDims(0)
                 .broadcast(count, length, own.getShape().get(1))
                 .concat(prompts, 1);
-        Both both = transformer.process(pass, new Both(tokens, known.add(picture.coarse())), picture.places());
+        Both both = transformer.process(pass, new Both(tokens, known.add(picture.coarse())), places);
         NDList drawn = new NDList();
         for (int i = 0; i < pens.size(); i++) {
             drawn.add(pens.get(i).apply(pass, token(both, BEFORE_MASKS + 1 + i)));
@@ -109,7 +111,8 @@ final class MaskDecoder extends Layer {
         return new Drawn(
                 NDArrays.stack(drawn, 1).matMul(pixels.swapAxes(1, 2)),
                 Activation.sigmoid(scores.apply(pass, token(both, 1))).get(":, 1:"),
-                objectScore.apply(pass, token(both, 0)));
+                objectScore.apply(pass, token(both, 0)),
+                both.tokens().get(":, {}:{}", BEFORE_MASKS + 1, length));
     }
 
     private static NDArray token(Both both, int number) {

@@ -1,46 +1,41 @@
 package io.flowcut.activities.pretrained.sam;
 
 import ai.djl.ndarray.NDArray;
-import ai.djl.ndarray.NDManager;
+import io.flowcut.activities.layers.EngineArrays;
+import io.flowcut.activities.layers.Pass;
+import io.flowcut.activities.layers.Tensor;
 
-/** A picture as the network sees it, in the engine's memory until it is closed; closed with the network as well. */
-public final class Picture implements AutoCloseable {
-    private final NDManager manager;
-    private final Features features;
+/** A picture as the network sees it. */
+public final class Picture {
+    private final Tensor coarse;
+    private final Tensor middle;
+    private final Tensor fine;
 
     /**
-     * What masks are drawn from. Pixels are in the order of {@link Quarters}.
+     * The same in the engine's memory. Pixels are in the order of {@link Quarters}.
      *
      * @param coarse (tokens, channels), one token for 16x16 pixels
-     * @param places (tokens, channels), where each token lies
      * @param middle (4 tokens, fewer channels)
      * @param fine (16 tokens, still fewer channels)
      */
-    record Features(NDArray coarse, NDArray places, NDArray middle, NDArray fine) {
-        /** The same arrays as things of a pass. */
-        Features in(NDManager manager) {
-            return new Features(
-                    view(manager, coarse), view(manager, places), view(manager, middle), view(manager, fine));
+    record Features(NDArray coarse, NDArray middle, NDArray fine) {
+        /** Height and width of the coarse picture. */
+        int side() {
+            return (int) Math.round(Math.sqrt((double) coarse.getShape().get(0)));
         }
 
-        private static NDArray view(NDManager manager, NDArray array) {
-            NDArray view = array.reshape(array.getShape());
-            view.attach(manager);
-            return view;
+        Features withCoarse(NDArray other) {
+            return new Features(other, middle, fine);
         }
     }
 
-    Picture(NDManager manager, Features features) {
-        this.manager = manager;
-        this.features = features.in(manager);
+    Picture(Features features) {
+        coarse = EngineArrays.tensor(features.coarse());
+        middle = EngineArrays.tensor(features.middle());
+        fine = EngineArrays.tensor(features.fine());
     }
 
-    Features features() {
-        return features;
-    }
-
-    @Override
-    public void close() {
-        manager.close();
+    Features in(Pass pass) {
+        return new Features(pass.constant(coarse), pass.constant(middle), pass.constant(fine));
     }
 }

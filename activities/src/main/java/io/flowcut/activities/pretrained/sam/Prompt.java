@@ -1,16 +1,13 @@
 package io.flowcut.activities.pretrained.sam;
 
-import java.util.Optional;
-
 /**
  * Says which object is meant.
  *
  * @param points x and y of each point in turn, in pixels of the picture that the network sees
  * @param labels one for each point: {@link #ON}, {@link #OFF}, or {@link #TOP_LEFT} and then {@link #BOTTOM_RIGHT} of a box,
  *     after all other points
- * @param mask what is known of the object's outline: logits at a quarter of the picture's height and width, row by row
  */
-public record Prompt(float[] points, int[] labels, Optional<float[]> mask) {
+public record Prompt(float[] points, int[] labels) {
     /** A point that is not on the object. */
     public static final int OFF = 0;
     /** A point on the object. */
@@ -32,11 +29,11 @@ public record Prompt(float[] points, int[] labels, Optional<float[]> mask) {
 
     /** A point on the object. */
     public static Prompt point(float x, float y) {
-        return new Prompt(new float[] {x, y}, new int[] {ON}, Optional.empty());
+        return new Prompt(new float[] {x, y}, new int[] {ON});
     }
 
     /** A box around the object. */
     public static Prompt box(float left, float top, float right, float bottom) {
-        return new Prompt(new float[] {left, top, right, bottom}, new int[] {TOP_LEFT, BOTTOM_RIGHT}, Optional.empty());
+        return new Prompt(new float[] {left, top, right, bottom}, new int[] {TOP_LEFT, BOTTOM_RIGHT});
     }
 }

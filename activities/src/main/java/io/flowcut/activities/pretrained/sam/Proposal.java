@@ -1,13 +1,17 @@
 package io.flowcut.activities.pretrained.sam;
 
-import io.flowcut.activities.layers.Tensor;
-
 /**
- * What a prompt may have meant.
+ * What may have been meant. Where that is open, the three proposals for one question are a whole, a part, and a part of the part, in no
+ * fixed order.
  *
- * @param masks (3, H, W) at a quarter of the picture's height and width: logits, above 0 on the object. Where the prompt
- *     leaves it open they are a whole, a part, and a part of the part, in no fixed order.
- * @param scores how well each mask covers its object, as the network estimates it: intersection over union
- * @param objectScore logit: above 0 when there is an object at all
+ * @param logits at a quarter of the picture's height and width, row by row; above 0 on the object
+ * @param score how well the mask covers its object, as the network estimates it: intersection over union
+ * @param presence logit: above 0 when the object is in the picture at all
+ * @param pointer what the object is as a whole, for a {@link Memory}
  */
-public record Proposal(Tensor masks, float[] scores, float objectScore) {}
+public record Proposal(float[] logits, float score, float presence, float[] pointer) {
+    /** The same object with another outline. */
+    public Proposal with(float[] other) {
+        return new Proposal(other, score, presence, pointer);
+    }
+}

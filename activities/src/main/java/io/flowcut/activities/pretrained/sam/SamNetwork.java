@@ -1,18 +1,22 @@
 package io.flowcut.activities.pretrained.sam;
 
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDArrays;
+import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Activation;
 import ai.djl.nn.Parameter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.layers.Layer;
+import io.flowcut.activities.layers.Layers;
+import io.flowcut.activities.layers.Layers.Dense;
 import io.flowcut.activities.layers.Pass;
 import io.flowcut.activities.pretrained.sam.MaskDecoder.Drawn;
 import io.flowcut.activities.pretrained.sam.Picture.Features;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/**
- * The parts of SAM 2 that single pictures need. Weights have the names that they have on the Hugging Face hub; those of the
- * memory of earlier frames are left out.
- */
+/** The parts of SAM 2. Weights have the names that they have on the Hugging Face hub. */
 final class SamNetwork extends Layer {
     /** Pixels along the side of a token of the coarse picture. */
     static final int TOKEN = 16;
@@ -23,6 +27,15 @@ final class SamNetwork extends Layer {
     private final PlaceEncoding places;
     private final PromptEncoder prompts;
     private final MaskDecoder decoder;
+    private final MemoryEncoder memories;
+    private final MemoryAttention attention;
+    private final Perceptron pointers;
+
+    /** What tells a memory's age: of the last picture first, of the one that the object was shown in last. */
+    private final Parameter ages;
+
+    private final Dense pointerAges;
+    private final int oldestPointer;
 
     /** @param config its config.json */
     SamNetwork(JsonNode config) {
@@ -34,6 +47,19 @@ final class SamNetwork extends Layer {
         places = part("shared_image_embedding", new PlaceEncoding(width));
         prompts = part("prompt_encoder", new PromptEncoder(config.path("prompt_encoder_config")));
         decoder = part("mask_decoder", new MaskDecoder(config.path("mask_decoder_config")));
+        int remembered = config.path("memory_encoder_output_channels").asInt();
+        memories = part("memory_encoder", new MemoryEncoder(config));
+        attention = part("memory_attention", new MemoryAttention(config));
+        pointers = part("object_pointer_proj", new Perceptron(width, width, width, 3));
+        ages = weight(
+                "memory_temporal_positional_encoding",
+                Start.constant(0),
+                config.path("num_maskmem").asInt(),
+                1,
+                1,
+                remembered);
+        pointerAges = part("temporal_positional_encoding_projection_layer", Perceptron.dense(width, remembered));
+        oldestPointer = config.path("max_object_pointers_in_encoder").asInt() - 1;
     }
 
     /** @param picture (1, 3, H, W), normalised */
@@ -43,21 +69,64 @@ final class SamNetwork extends Layer {
         int side = Math.toIntExact(coarse.getShape().get(0));
         NDArray fine = pyramid.level(pass, levels, 0, decoder.fine()).expandDims(0);
         return new Features(
-                coarse.reshape(side * side, -1).add(pass.exact(noMemory).squeeze(0)),
-                places.grid(pass, side),
+                coarse.reshape(side * side, -1),
                 Quarters.once(pyramid.level(pass, levels, 1, decoder.middle())),
                 Quarters.twice(fine).squeeze(0));
     }
 
-    /** @param asked with the same number of points, and either all or none with a mask */
-    Drawn draw(Pass pass, Features picture, List<Prompt> asked) {
-        int side = side(picture);
-        return decoder.process(
-                pass, picture, prompts.tokens(pass, asked, TOKEN * side), prompts.masks(pass, asked, side));
+    /** A picture of which nothing is known before it is prompted. */
+    Features unknown(Pass pass, Features picture) {
+        return picture.withCoarse(picture.coarse().add(pass.exact(noMemory).squeeze(0)));
     }
 
-    /** Height and width of the coarse picture. */
-    static int side(Features picture) {
-        return (int) Math.round(Math.sqrt((double) picture.coarse().getShape().get(0)));
+    /** A picture in which an object is looked for; see {@link Sam#follow}. */
+    Features knowing(Pass pass, Features picture, Memory shown, List<Memory> recent) {
+        NDList values = new NDList();
+        NDList marks = new NDList();
+        int channels = shown.tokens().length(1);
+        NDArray where = Waves.places(pass, picture.side(), channels);
+        for (int age = 0; age <= recent.size(); age++) {
+            Memory memory = age == 0 ? shown : recent.get(age - 1);
+            // The tokens of all pictures stand before all pointers.
+            values.add(age, pass.constant(memory.tokens()));
+            marks.add(age, where.add(pass.exact(ages).get(age - 1).squeeze(0)));
+            int width = memory.pointer().length;
+            NDArray when = pointerAges.apply(pass, Waves.time(pass, age / (double) oldestPointer, width));
+            values.add(pass.constant(memory.pointer(), width / channels, channels));
+            marks.add(when.broadcast(width / channels, channels));
+        }
+        NDArray all = NDArrays.concat(values);
+        return picture.withCoarse(attention.process(
+                pass,
+                picture,
+                new MemoryAttention.Remembered(all.add(NDArrays.concat(marks)), all, 1 + recent.size())));
+    }
+
+    /** The tokens of a {@link Memory} of a mask. */
+    NDArray remember(Pass pass, Features picture, float[] logits) {
+        long side = (long) TOKEN * picture.side();
+        NDArray mask = Layers.scale(pass.constant(logits, 1, 1, side / 4, side / 4), new Shape(side, side));
+        return memories.process(pass, picture.coarse(), Activation.sigmoid(mask).reshape(1, side, side, 1));
+    }
+
+    List<Proposal> draw(Pass pass, Features picture, Prompt asked) {
+        int side = picture.side();
+        Drawn drawn = decoder.process(
+                pass,
+                picture,
+                places.grid(pass, side),
+                prompts.tokens(pass, asked, TOKEN * side),
+                prompts.noMask(pass));
+        NDArray masks = Quarters.undo(drawn.masks(), side);
+        NDArray objects = pointers.apply(pass, drawn.tokens());
+        float[] scores = drawn.scores().toFloatArray();
+        float presence = drawn.objectScores().toFloatArray()[0];
+        return IntStream.range(0, scores.length)
+                .mapToObj(i -> new Proposal(
+                        masks.get(0, i).toFloatArray(),
+                        scores[i],
+                        presence,
+                        objects.get(0, i).toFloatArray()))
+                .toList();
     }
 }

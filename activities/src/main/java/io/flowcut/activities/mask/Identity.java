@@ -1,0 +1,9 @@
+package io.flowcut.activities.mask;
+
+/**
+ * Which object a mask shows, where that is known before the matching. Masks of equal identities show one object.
+ * Numbers of different {@code since} say nothing of each other.
+ *
+ * @param since the first of the frames that the object was followed through
+ */
+public record Identity(int since, int number) {}
