@@ -29,7 +29,7 @@ import java.util.Optional;
 public final class VideoMatching {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 10;
+    public static final int VERSION = 11;
 
     /** What is added to the key for each artifact. */
     private static final String CHUNKS = ".chunks";
@@ -145,9 +145,17 @@ public final class VideoMatching {
                 masks += frame.masks().size() * (repeats.end(t) - repeats.first(t));
                 progress.finished(t + 1);
             }
-            List<Track> tracks = Shot.finish(found).stream()
-                    .map(track -> track.repeated(repeats))
-                    .toList();
+            List<Track> matched = Shot.finish(found);
+            // A network that finds or follows objects tells them apart by itself.
+            if (!config.objectsByNetwork() && !config.outline().byNetwork()) {
+                StoredFlow flow = new StoredFlow(store, sources.coarseFlow());
+                matched = Partings.process(matched, frame -> {
+                    progress.finished(repeats.distinct());
+                    return flow.of(frame);
+                });
+            }
+            List<Track> tracks =
+                    matched.stream().map(track -> track.repeated(repeats)).toList();
             Counts counts = new Counts(masks, tracks.size(), writer.count());
             // What the tracks were made from is kept as long as they are.
             ArtifactRef kept = write(sources.kept().stream()
