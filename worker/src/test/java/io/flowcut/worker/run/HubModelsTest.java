@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.hub.HubOptions;
 import io.flowcut.activities.hub.HuggingFaceHub;
 import io.flowcut.activities.hub.Progress;
+import io.flowcut.activities.storage.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,8 +63,10 @@ class HubModelsTest {
         assertThat(run.json().get("tracks").asInt()).isPositive();
         assertThat(run.json().get("labelledBy").asText()).isEqualTo("flowcut, outlines by sam2.1-hiera-tiny");
 
-        Outputs.Run again = label("outline.model=sam2.1-hiera-tiny");
-        assertThat(again.json().get("steps"))
+        label("outline.model=sam2.1-hiera-tiny");
+        assertThat(Json.COMPACT
+                        .readTree(folder.resolve("out/run.json").toFile())
+                        .get("steps"))
                 .filteredOn(step -> step.get("step").asText().equals("crf"))
                 .singleElement()
                 .satisfies(step -> assertThat(step.get("reused").asInt()).isEqualTo(FRAMES));
