@@ -223,13 +223,15 @@ def run_block(commands, folder, environment):
     except subprocess.TimeoutExpired:
         code = f"none within {SECONDS} s"
     finally:
+        # Before servers are ended, whose last words would hide the cause.
+        said = (folder / "block.log").read_text(errors="replace")[-3000:]
         try:
             os.killpg(process.pid, signal.SIGTERM)
             time.sleep(2)
             os.killpg(process.pid, signal.SIGKILL)
         except ProcessLookupError:
             pass
-    return None if code == 0 else f"exit code {code}:\n{(folder / 'block.log').read_text()[-3000:]}"
+    return None if code == 0 else f"exit code {code}:\n{said}"
 
 
 def run_page(page, folder, environment, services):
