@@ -102,8 +102,9 @@ final class Partings {
                 GridMask.of(Objects.requireNonNull(other.get(end.frame())).mask(), mine.width(), mine.height());
         for (int frame = end.frame() + step; other.containsKey(frame); frame += step) {
             TrackMask common = other.get(frame);
-            mine = mine.carry(back(frame, step));
-            theirs = theirs.carry(back(frame, step));
+            Optional<FlowField> back = back(frame, step);
+            mine = mine.carry(back);
+            theirs = theirs.carry(back);
             Rle expected = mine.on(common.mask().width(), common.mask().height());
             Rle taken = share(common.mask(), mine, theirs);
             double change = taken.area() / (double) end.mask().area();

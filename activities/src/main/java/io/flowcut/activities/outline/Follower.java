@@ -87,23 +87,23 @@ final class Follower {
     }
 
     private void follow(Followed object, Set<Integer> frames, List<Lead> leads) {
-        List<Drawn> recent = List.of(object.seed());
+        Drawn recent = object.seed();
         int missed = 0;
         for (int frame : frames) {
             if (missed >= PATIENCE
                     && leads.stream().allMatch(lead -> lead.at(frame).isEmpty())) {
                 continue;
             }
-            Optional<Box> last = missed == 0 ? Optional.of(recent.get(0).mask().box()) : Optional.empty();
+            Optional<Box> last = missed == 0 ? Optional.of(recent.mask().box()) : Optional.empty();
             View view = Stream.concat(last.stream(), object.lead().at(frame).map(Rle::box).stream())
                     .reduce(Box::with)
                     .map(expected -> views.of(frame, expected))
                     .orElseGet(() -> views.whole(frame));
-            Drawn drawn = find(view, object, recent);
+            Drawn drawn = find(view, object, List.of(recent));
             object.add(drawn);
             missed = drawn.isSeen() ? 0 : missed + 1;
             if (drawn.isSeen()) {
-                recent = List.of(drawn);
+                recent = drawn;
             }
         }
     }
