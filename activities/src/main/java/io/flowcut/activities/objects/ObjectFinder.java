@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  */
 public final class ObjectFinder {
     private static final String STEP = "objects";
-    private static final int VERSION = 14;
+    private static final int VERSION = 15;
 
     /** Frames of a shot that are looked at together; memory grows with them. */
     private static final int MOST_FRAMES = 240;
@@ -119,12 +120,15 @@ public final class ObjectFinder {
         AtomicInteger done = new AtomicInteger();
         try (VideoRecords records = new VideoRecords(store, chunks);
                 FrameSource source = video.get()) {
-            runner.runParts(new PartStep(parts, records, source), parts.size(), progress.attempt(), part -> {
+            Runnable report = () -> progress.finished((frames + done.get()) / 2);
+            Consumer<byte[]> keep = part -> {
                 List<byte[]> masks = PartStep.frames(part);
                 found.addAll(masks);
                 write(open, found);
-                progress.finished((frames + done.addAndGet(masks.size())) / 2);
-            });
+                done.addAndGet(masks.size());
+                report.run();
+            };
+            runner.runParts(new PartStep(parts, records, source), parts.size(), progress.attempt(), keep, report);
         }
     }
 

@@ -103,11 +103,12 @@ public final class FrameRunner {
      * @param parts their number
      * @param attempt from 1: each computes half as many parts together
      * @param records called by this thread
+     * @param alive run now and then, also while it waits for memory
      * @throws StepStoppedException when the thread was interrupted
      */
-    public <I> void runParts(FrameStep<I> step, int parts, int attempt, Consumer<byte[]> records) {
+    public <I> void runParts(FrameStep<I> step, int parts, int attempt, Consumer<byte[]> records, Runnable alive) {
         try (Chunk<I> chunk = new Chunk<>(step, new FrameRange(0, parts), attempt)) {
-            chunk.handTo(records::accept, written -> {});
+            chunk.handTo(records::accept, written -> alive.run());
         } catch (IOException e) {
             throw new IllegalStateException("nothing is written here", e);
         }

@@ -460,4 +460,21 @@ class FrameRunnerTest {
             assertThat(records.next()).containsExactly(20);
         }
     }
+
+    @Test
+    void partsThatWaitForMemoryGiveSignsOfLife() {
+        try (FrameWorkers workers = FrameWorkers.of(1, FRAME_BYTES)) {
+            AtomicBoolean taken = new AtomicBoolean(workers.tryAcquire(FRAME_BYTES));
+            assertThat(taken).isTrue();
+            List<byte[]> records = new ArrayList<>();
+
+            new FrameRunner(workers).runParts(new Step(), 2, 1, records::add, () -> {
+                if (taken.getAndSet(false)) {
+                    workers.release(FRAME_BYTES);
+                }
+            });
+
+            assertThat(records).containsExactly(record(0), record(1));
+        }
+    }
 }
