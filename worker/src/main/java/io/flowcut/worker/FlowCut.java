@@ -1,5 +1,6 @@
 package io.flowcut.worker;
 
+import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.worker.cli.RootCommand;
 import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.request.RequestPipeline;
@@ -8,6 +9,7 @@ import io.flowcut.worker.service.StandardPipeline;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 
@@ -34,6 +36,10 @@ public final class FlowCut {
     }
 
     public static void main(String[] arguments) {
+        if (arguments.length > 2 && List.of("label", "predict").contains(arguments[0])) {
+            // The first step would wait for them, and a processor is free while the command is read.
+            NativeLibraries.begin();
+        }
         // The launcher looks, because Java's console tells whether the input is a terminal, not where errors go.
         Terminal terminal =
                 new Terminal(writer(System.out), writer(System.err), Boolean.getBoolean("flowcut.terminal"));

@@ -145,6 +145,7 @@ public final class Job {
                     listener.note("stopped" + (drained ? "" : " before all running steps had ended")
                             + "; the same command resumes from what is finished");
                 }
+                worker.beginToClose();
                 return result.map(found -> kind.finish(opened, found));
             }
         }

@@ -77,6 +77,11 @@ public final class FlowCutWorker implements AutoCloseable {
         return factory.isTerminated();
     }
 
+    /** Begins to stop. That takes half a second even where nothing runs, which {@link #close} waits for. */
+    public void beginToClose() {
+        factory.shutdownNow();
+    }
+
     /** Stops at once; running activities are interrupted. */
     @Override
     public void close() {
