@@ -4,6 +4,7 @@ import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Rle;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * How much each cell of the grid that flow is known on belongs to a mask, in [0, 1]; a cell is inside above one half.
@@ -84,5 +85,10 @@ record GridMask(int width, int height, float[] values, int area) {
             shared += values[i] > INSIDE && other.values[i] > INSIDE ? 1 : 0;
         }
         return shared == 0 ? 0 : (double) shared / (area + other.area - shared);
+    }
+
+    /** The cells inside. */
+    int[] cells() {
+        return IntStream.range(0, values.length).filter(i -> values[i] > INSIDE).toArray();
     }
 }

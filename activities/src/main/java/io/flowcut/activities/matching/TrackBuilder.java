@@ -26,14 +26,14 @@ import java.util.Optional;
  *       masks there, by {@link HungarianAssignment} on IoU; masks without a tracklet begin one. Masks of one {@link Identity} are one tracklet.
  *   <li>A tracklet without a mask is taken to be where it is expected, if it is found again soon and nothing else is there.
  *   <li>In the end, what was not seen for a while is joined ({@link TrackletLinker}), and then parts of one object ({@link
- *       Tracklet#isPartOfOneWith}).
+ *       Tracklet#isPartOfOneWith}, {@link Tracklet#isPieceOf}).
  * </ol>
  *
  * <p>Between frames only run lengths are kept, and a mask on the grid of the flow for each tracklet that goes on.
  */
 public final class TrackBuilder {
-    /** IoU that a mask and a tracklet's last mask, carried along the flow, must exceed. */
-    private static final double MIN_IOU = 0.3;
+    /** IoU that a mask and a tracklet's last mask, carried along the flow, must exceed; the flow falls behind what is fast. */
+    private static final double MIN_IOU = 0.15;
 
     private final MatchingConfig config;
     private final List<Tracklet> tracklets = new ArrayList<>();
@@ -170,7 +170,8 @@ public final class TrackBuilder {
             joined = false;
             for (int i = 0; i < whole.size(); i++) {
                 for (int j = i + 1; j < whole.size(); j++) {
-                    if (whole.get(i).isPartOfOneWith(whole.get(j))) {
+                    if (whole.get(i).isPartOfOneWith(whole.get(j))
+                            || whole.get(j).isPieceOf(whole.get(i))) {
                         whole.get(i).join(whole.remove(j--));
                         joined = true;
                     }

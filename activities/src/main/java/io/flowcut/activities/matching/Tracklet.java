@@ -20,12 +20,17 @@ final class Tracklet {
     private static final int FEWEST_FRAMES = 3;
     /** How surely, as a correlation, the one of two ends of an object grows while the other one shrinks. */
     private static final double LEAST_EXCHANGED = 0.7;
-    /** Deviation of their areas in units of that of the object. */
-    private static final double LEAST_CHANGE = 0.05;
+
     /** Distances of their centres in units of its size. */
     private static final double NEAREST = 0.5;
 
     private static final double FARTHEST = 1.5;
+
+    /** Share of its frames in which a piece touches the rest of its object. */
+    private static final double ATTACHED = 0.8;
+
+    /** Frames of a piece, at most, as a share of those of the rest: two who walk arm in arm are both seen all the time. */
+    private static final double FLEETING = 0.5;
 
     private final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
     private final Map<Integer, Rle> guesses = new HashMap<>();
@@ -92,9 +97,25 @@ final class Tracklet {
         double lost = Math.sqrt(covariance(mine, mine));
         double gained = Math.sqrt(covariance(others, others));
         return covariance(mine, others) < -LEAST_EXCHANGED * lost * gained
-                && Math.min(lost, gained) > Math.max(LEAST_CHANGE * whole, Math.max(lost, gained) / 2)
+                && Math.min(lost, gained) > Math.max(lost, gained) / 2
                 && nearest > NEAREST * Math.sqrt(whole)
                 && nearest < FARTHEST * Math.sqrt(whole);
+    }
+
+    /** Whether it is a piece of another one, as a leg that swings: found by itself for a while, and hardly ever away from it. */
+    boolean isPieceOf(Tracklet rest) {
+        if (isIdentified() || rest.isIdentified() || seen() > FLEETING * rest.seen()) {
+            return false;
+        }
+        int away = 0;
+        for (Sighting piece : sightings.values()) {
+            Sighting beside = rest.sightings.get(piece.frame());
+            away += beside != null && Nearness.touch(piece.mask(), beside.mask()) ? 0 : 1;
+            if (seen() - away < ATTACHED * seen()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether it was not found in a frame, but before and after it. */

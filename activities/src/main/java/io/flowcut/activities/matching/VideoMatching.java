@@ -1,7 +1,6 @@
 package io.flowcut.activities.matching;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.FrameMasksCodec;
 import io.flowcut.activities.step.ChunkedRecords;
@@ -29,7 +28,7 @@ import java.util.Optional;
 public final class VideoMatching {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 11;
+    public static final int VERSION = 12;
 
     /** What is added to the key for each artifact. */
     private static final String CHUNKS = ".chunks";
@@ -126,36 +125,42 @@ public final class VideoMatching {
             StepProgress progress,
             String key) {
         Repeats repeats = Repeats.of(video, store);
-        List<Shot> found = new ArrayList<>();
+        List<Track> found = new ArrayList<>();
+        StoredFlow flow = new StoredFlow(store, sources.coarseFlow());
         int masks = 0;
         try (JsonLines writer = new JsonLines(store);
                 ChunkedRecords records = records(sources.masks());
                 VideoMotion motions = new VideoMotion(records(sources.coarseFlow()))) {
             SegmentBuilder segments =
                     new SegmentBuilder(config.matching(), segment -> writer.write(segment.inWhole(repeats)));
-            for (int t = 0; t < repeats.distinct(); t++) {
-                FrameMasks frame =
-                        codec.decode(records.next()).from(config.matching().minMaskScore());
-                if (found.size() < shots.size() && shots.get(found.size()) == t) {
-                    segments.cut();
-                    found.add(new Shot(t, new TrackBuilder(config.matching())));
+            for (int shot = 0; shot < shots.size(); shot++) {
+                int first = shots.get(shot);
+                int end = shot + 1 < shots.size() ? shots.get(shot + 1) : repeats.distinct();
+                TrackBuilder builder = new TrackBuilder(config.matching());
+                segments.cut();
+                for (int t = first; t < end; t++) {
+                    FrameMasks frame =
+                            codec.decode(records.next()).from(config.matching().minMaskScore());
+                    segments.add(frame);
+                    builder.add(
+                            new FrameMasks(frame.frame() - first, frame.width(), frame.height(), frame.masks()),
+                            motions.next());
+                    masks += frame.masks().size() * (repeats.end(t) - repeats.first(t));
+                    progress.finished(t + 1);
                 }
-                segments.add(frame);
-                found.get(found.size() - 1).add(frame, motions.next());
-                masks += frame.masks().size() * (repeats.end(t) - repeats.first(t));
-                progress.finished(t + 1);
+                List<Track> matched = builder.finish().stream()
+                        .map(track -> later(track, first))
+                        .toList();
+                // A network that finds or follows objects tells them apart by itself.
+                if (!config.objectsByNetwork() && !config.outline().byNetwork()) {
+                    matched = Partings.process(matched, frame -> {
+                        progress.finished(end);
+                        return flow.of(frame);
+                    });
+                }
+                matched.forEach(track -> found.add(track.repeated(repeats)));
             }
-            List<Track> matched = Shot.finish(found);
-            // A network that finds or follows objects tells them apart by itself.
-            if (!config.objectsByNetwork() && !config.outline().byNetwork()) {
-                StoredFlow flow = new StoredFlow(store, sources.coarseFlow());
-                matched = Partings.process(matched, frame -> {
-                    progress.finished(repeats.distinct());
-                    return flow.of(frame);
-                });
-            }
-            List<Track> tracks =
-                    matched.stream().map(track -> track.repeated(repeats)).toList();
+            List<Track> tracks = ranked(found);
             Counts counts = new Counts(masks, tracks.size(), writer.count());
             // What the tracks were made from is kept as long as they are.
             ArtifactRef kept = write(sources.kept().stream()
@@ -170,28 +175,22 @@ public final class VideoMatching {
         }
     }
 
-    /** The tracks of one shot, whose frames are counted from its first one. */
-    private record Shot(int first, TrackBuilder tracks) {
-        void add(FrameMasks masks, CoarseFlow.Motion motion) {
-            tracks.add(new FrameMasks(masks.frame() - first, masks.width(), masks.height(), masks.masks()), motion);
-        }
+    private static Track later(Track track, int frames) {
+        return new Track(
+                track.id(),
+                track.score(),
+                track.masks().stream()
+                        .map(mask -> new TrackMask(frames + mask.frame(), mask.mask(), mask.score()))
+                        .toList());
+    }
 
-        /** The tracks of all shots, the best first. */
-        static List<Track> finish(List<Shot> shots) {
-            List<Track> all = new ArrayList<>();
-            for (Shot shot : shots) {
-                for (Track track : shot.tracks.finish()) {
-                    List<TrackMask> masks = track.masks().stream()
-                            .map(mask -> new TrackMask(shot.first + mask.frame(), mask.mask(), mask.score()))
-                            .toList();
-                    all.add(new Track(track.id(), track.score(), masks));
-                }
-            }
-            all.sort(Comparator.comparingDouble(Track::score).reversed());
-            List<Track> numbered = new ArrayList<>(all.size());
-            all.forEach(track -> numbered.add(new Track(numbered.size() + 1, track.score(), track.masks())));
-            return numbered;
-        }
+    /** Numbered from the best one on. */
+    private static List<Track> ranked(List<Track> tracks) {
+        List<Track> numbered = new ArrayList<>(tracks.size());
+        tracks.stream()
+                .sorted(Comparator.comparingDouble(Track::score).reversed())
+                .forEachOrdered(track -> numbered.add(new Track(numbered.size() + 1, track.score(), track.masks())));
+        return numbered;
     }
 
     private ChunkedRecords records(List<Chunk> chunks) {

@@ -59,4 +59,20 @@ class PartingsTest {
     void whatAppearsBesideAnObjectTakesNothingFromIt() {
         assertThat(Partings.process(found(STILL, 20), t -> Scene.moving(0, 0))).isEqualTo(found(STILL, 20));
     }
+
+    @Test
+    void oneWhoPassesBehindASmallerOneIsHerselfAtBothSides() {
+        Rle small = Scene.box(50, 36, 12, 20);
+        IntFunction<Rle> tall = t -> Scene.box(36 + 2 * t, 16, 14, 40).without(small);
+        List<Track> found = List.of(
+                track(1, 0, 24, t -> t < 12 ? Rle.merge(List.of(small, tall.apply(t)), false) : small),
+                track(2, 12, 24, tall));
+
+        List<Track> tracks = Partings.process(found, t -> Scene.moving(0, 0));
+
+        assertThat(tracks.get(0).masks()).allMatch(mask -> mask.mask().iou(small) > 0.8);
+        assertThat(tracks.get(1).masks())
+                .hasSize(24)
+                .allMatch(mask -> mask.mask().iou(tall.apply(mask.frame())) > 0.8);
+    }
 }

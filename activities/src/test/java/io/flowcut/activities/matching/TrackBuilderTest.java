@@ -274,4 +274,28 @@ class TrackBuilderTest {
                 .hasSize(9)
                 .allSatisfy(mask -> assertThat(mask.mask()).isEqualTo(Scene.box(mask.frame() < 3 ? 10 : 70, 20)));
     }
+
+    @Test
+    void aLimbThatIsFoundByItselfForAWhileBelongsToItsBodyAndACompanionDoesNot() {
+        Rle body = Scene.box(30, 20, 30, 30);
+        Rle limb = Scene.box(60, 30, 20, 6);
+        IntFunction<FrameMasks> swinging = t -> t >= 5 && t < 10 ? Scene.frame(t, body, limb) : Scene.frame(t, body);
+        IntFunction<FrameMasks> passing =
+                t -> t >= 5 && t < 10 ? Scene.frame(t, body, Scene.box(64, 30, 20, 6)) : Scene.frame(t, body);
+
+        assertThat(track(20, swinging, TrackBuilderTest::still))
+                .singleElement()
+                .satisfies(
+                        track -> assertThat(track.masks().get(7).mask().area()).isEqualTo(body.area() + limb.area()));
+        assertThat(track(20, passing, TrackBuilderTest::still)).hasSize(2);
+        assertThat(track(20, t -> Scene.frame(t, body, limb), TrackBuilderTest::still))
+                .hasSize(2);
+    }
+
+    @Test
+    void followsWhatIsTooFastForTheFlow() {
+        assertThat(track(8, t -> Scene.frame(t, Scene.box(14 * t, 20)), TrackBuilderTest::still))
+                .singleElement()
+                .satisfies(track -> assertThat(track.masks()).hasSize(8));
+    }
 }
