@@ -54,7 +54,7 @@ public final class DenseCrf {
 
     /** Pixels that are visited. */
     private int points;
-    /** The Gaussian and the bilateral kernel. */
+    /** The Gaussian kernel, unless it has no weight, and the bilateral one. */
     private List<LatticeFilter> kernels = List.of();
     /** u0 - u1 of each pixel and mask, those of a pixel side by side. */
     private float[] energies = new float[0];
@@ -112,8 +112,11 @@ public final class DenseCrf {
         }
         visit(around());
         byte[] colours = image.pixels();
-        kernels.get(0).build(this::place, points, config.gaussianCompat());
-        kernels.get(1).build((from, to, into) -> place(from, to, into, colours), points, config.bilateralCompat());
+        if (kernels.size() > 1) {
+            kernels.get(0).build(this::place, points, config.gaussianCompat());
+        }
+        kernels.get(kernels.size() - 1)
+                .build((from, to, into) -> place(from, to, into, colours), points, config.bilateralCompat());
         List<RefinedMask> refined = new ArrayList<>(masks.size());
         for (int from = 0; from < masks.size(); from += LatticeKernel.MOST_CHANNELS) {
             int to = Math.min(from + LatticeKernel.MOST_CHANNELS, masks.size());
@@ -126,11 +129,14 @@ public final class DenseCrf {
         double near = deviation(config.gaussianSxy(), Math.max(newWidth, newHeight));
         double far = deviation(config.bilateralSxy(), Math.max(newWidth, newHeight));
         double colour = config.bilateralSrgb();
-        kernels = List.of(
-                new LatticeFilter(new int[] {newWidth - 1, newHeight - 1}, new double[] {near, near}),
-                new LatticeFilter(
-                        new int[] {newWidth - 1, newHeight - 1, WHITE, WHITE, WHITE},
-                        new double[] {far, far, colour, colour, colour}));
+        LatticeFilter bilateral = new LatticeFilter(
+                new int[] {newWidth - 1, newHeight - 1, WHITE, WHITE, WHITE},
+                new double[] {far, far, colour, colour, colour});
+        kernels = config.gaussianCompat() == 0
+                ? List.of(bilateral)
+                : List.of(
+                        new LatticeFilter(new int[] {newWidth - 1, newHeight - 1}, new double[] {near, near}),
+                        bilateral);
         pixels = new int[newWidth * newHeight];
         rows = new int[pixels.length];
         width = newWidth;

@@ -48,8 +48,8 @@ public final class MaskRefiner {
     }
 
     /**
-     * The settings for masks whose cells are a few pixels wide. Those of the paper are made to move a border by a whole token; kernels
-     * that reach half as far give these masks as good a border in less time.
+     * The settings for masks whose cells are a few pixels wide. Those of the paper are made to move a border by a whole token. These
+     * keep more of their thin parts, in less time, with a bilateral kernel that reaches less far and without the Gaussian one.
      */
     public static CrfConfig forFineMasks(CrfConfig config) {
         return new CrfConfig(
@@ -57,8 +57,8 @@ public final class MaskRefiner {
                 config.iterations(),
                 config.confidence(),
                 config.gaussianSxy(),
-                config.gaussianCompat() / 2,
-                config.bilateralSxy() / 2,
+                0,
+                0.3 * config.bilateralSxy(),
                 2 * config.bilateralSrgb(),
                 config.bilateralCompat(),
                 config.minIou(),

@@ -37,12 +37,9 @@ final class Background {
     /** Share of the pictures that show a place as ground from which its look is known in full. */
     private static final float KNOWN = 1 / 6f;
     /** What it adds to an object that a pixel looks other than its place, */
-    private static final float OTHER = 0.6f;
+    private static final float OTHER = 0.9f;
     /** and what it takes away that it looks the same. */
-    private static final float SAME = 0.5f;
-
-    /** Deviation in pixels by which this is smoothed. */
-    private static final double SMOOTHING = 0.8;
+    private static final float SAME = 0.7f;
 
     private static final float[] LIKENESS = new float[512];
 
@@ -101,7 +98,7 @@ final class Background {
      * @param objects by frame and pixel: above 0.5 is an object, 0 surely ground
      * @param evidence with the camera's motion, in cells of {@code grid}
      */
-    void process(float[][] objects, List<Evidence> evidence, FlowField grid, PlaneFilter filter) {
+    void process(float[][] objects, List<Evidence> evidence, FlowField grid) {
         @Nullable Homography[][] ways = ways(evidence);
         Look[] now = new Look[objects.length];
         IntStream.range(0, now.length)
@@ -119,7 +116,7 @@ final class Background {
                                 grid,
                                 (i, key, place) -> now[key * EVERY].likeness()[place])));
         for (int t = 0; t < objects.length; t++) {
-            float[] change = filter.blur(changes[t], width, height, 1, SMOOTHING);
+            float[] change = changes[t];
             for (int i = 0; i < change.length; i++) {
                 objects[t][i] = Math.min(1, Math.max(0, objects[t][i] + change[i]));
             }

@@ -82,7 +82,7 @@ final class PartStep implements FrameStep<PartStep.Input> {
             }
         }
         FlowField grid = part.flows().get(0).forward().orElseThrow();
-        part.background().process(objects, opinion.evidence(), grid, filter);
+        part.background().process(objects, opinion.evidence(), grid);
         new CarriedLook(part.flows(), tokens, filter).process(objects, width, height);
         return new TouchingObjects(height, width, filter).process(objects, part.flows(), opinion.evidence(), tokens);
     }

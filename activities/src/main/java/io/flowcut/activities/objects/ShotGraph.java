@@ -22,8 +22,8 @@ final class ShotGraph {
     /** Deviation in tokens of the surroundings whose colours count as well. */
     private static final double SURROUNDINGS = 2;
 
-    /** Tokens that all others are compared with. */
-    private static final int LANDMARKS = 4096;
+    /** Tokens that all others are compared with; a small or fast object has to have some at each place that it comes to. */
+    private static final int LANDMARKS = 32768;
 
     private static final int ALIKE = 8;
     /** Square of the distance beyond which tokens are not joined. */
@@ -126,78 +126,24 @@ final class ShotGraph {
         int count = Math.min(all, LANDMARKS);
         int[] chosen = new int[count];
         SeededRandom random = new SeededRandom(1);
-        int[] starts = new int[columns + 1];
+
         for (int k = 0; k < count; k++) {
             int from = (int) ((long) k * all / count);
             int to = (int) ((k + 1L) * all / count);
             chosen[k] = from + random.integer(to - from);
-            starts[chosen[k] % columns + 1]++;
         }
-        Arrays.parallelPrefix(starts, Integer::sum);
-        int[] landmarks = new int[count];
-        int[] next = starts.clone();
-        for (int landmark : chosen) {
-            landmarks[next[landmark % columns]++] = landmark;
-        }
-        float[][] table = new float[LENGTH][count];
-        for (int k = 0; k < count; k++) {
-            for (int d = 0; d < LENGTH; d++) {
-                table[d][k] = places[landmarks[k] * LENGTH + d];
-            }
-        }
+        NearestPoints landmarks = new NearestPoints(places, LENGTH, chosen);
         IntStream.range(0, frames).parallel().forEach(t -> {
-            float[] nearest = new float[ALIKE];
-            int[] which = new int[ALIKE];
-            float[] squares = new float[count];
+            NearestPoints.Search search = landmarks.new Search(ALIKE);
             for (int i = t * tokens; i < (t + 1) * tokens; i++) {
-                Arrays.fill(nearest, FARTHEST);
-                // From its own column outwards, as far as a nearer one may be.
-                for (int away = 0; away < columns && away * away < nearest[ALIKE - 1] * PLACE * PLACE; away++) {
-                    int left = i % columns - away;
-                    int right = i % columns + away;
-                    if (left >= 0) {
-                        nearest(places, i * LENGTH, table, starts[left], starts[left + 1], squares, nearest, which);
-                    }
-                    if (away > 0 && right < columns) {
-                        nearest(places, i * LENGTH, table, starts[right], starts[right + 1], squares, nearest, which);
-                    }
-                }
-                for (int k = 0; k < ALIKE && nearest[k] < FARTHEST; k++) {
-                    if (landmarks[which[k]] != i) {
-                        join(i, BESIDE.length + k, landmarks[which[k]], (float) Math.exp(-nearest[k] / 2));
+                int found = search.around(i, FARTHEST);
+                for (int k = 0; k < found; k++) {
+                    if (search.point(k) != i) {
+                        join(i, BESIDE.length + k, search.point(k), (float) Math.exp(-search.square(k) / 2));
                     }
                 }
             }
         });
-    }
-
-    /** Puts those of some landmarks in their places that are among the nearest ones of a token. */
-    private static void nearest(
-            float[] places, int at, float[][] table, int from, int to, float[] squares, float[] nearest, int[] which) {
-        Arrays.fill(squares, from, to, 0);
-        for (int d = 0; d < LENGTH; d++) {
-            addSquares(places[at + d], table[d], from, to, squares);
-        }
-        for (int k = from; k < to; k++) {
-            float square = squares[k];
-            if (square < nearest[ALIKE - 1]) {
-                int place = ALIKE - 1;
-                for (; place > 0 && nearest[place - 1] > square; place--) {
-                    nearest[place] = nearest[place - 1];
-                    which[place] = which[place - 1];
-                }
-                nearest[place] = square;
-                which[place] = k;
-            }
-        }
-    }
-
-    /** A loop that the JIT vectorises. */
-    private static void addSquares(float value, float[] values, int from, int to, float[] squares) {
-        for (int k = from; k < to; k++) {
-            float difference = value - values[k];
-            squares[k] += difference * difference;
-        }
     }
 
     private void join(int from, int edge, int to, float weight) {

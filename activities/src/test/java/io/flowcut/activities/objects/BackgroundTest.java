@@ -21,12 +21,6 @@ class BackgroundTest {
 
     private static final int PIXELS = PannedShot.WIDTH * PannedShot.HEIGHT;
 
-    private static void correct(Background background, float[][] objects, List<Evidence> evidence, FlowField grid) {
-        try (PlaneFilter filter = new PlaneFilter()) {
-            background.process(objects, evidence, grid, filter);
-        }
-    }
-
     @Test
     void findsAnObjectThatHidesWhatIsSeenAtOtherTimes() {
         PannedShot shot = new PannedShot(2, 20, 30, 40, 50, 60, 70, 80, 90, 100, 110, 120, 130, 140, 150);
@@ -46,7 +40,7 @@ class BackgroundTest {
             evidence = new MotionEvidence(filter).process(shot.cells(), shot.tokens());
         }
         FlowField grid = shot.cells().get(0).forward().orElseThrow();
-        correct(background, objects, evidence, grid);
+        background.process(objects, evidence, grid);
         for (int frame = 0; frame < shot.frames(); frame++) {
             double[] means = shot.means(frame, objects[frame], PannedShot.HEIGHT, PannedShot.WIDTH);
             assertThat(means[0]).as("square in frame %d", frame).isGreaterThan(0.5);
@@ -76,7 +70,7 @@ class BackgroundTest {
         for (float[] frame : objects) {
             Arrays.fill(frame, 0.3f);
         }
-        correct(background, objects, Collections.nCopies(14, evidence), grid);
+        background.process(objects, Collections.nCopies(14, evidence), grid);
         double sum = 0;
         for (float value : objects[7]) {
             sum += value / PIXELS;
