@@ -21,6 +21,9 @@ final class Tracklet {
     /** How surely, as a correlation, the one of two ends of an object grows while the other one shrinks. */
     private static final double LEAST_EXCHANGED = 0.7;
 
+    /** Deviation of their areas in units of that of the object. */
+    private static final double LEAST_CHANGE = 0.05;
+
     /** Distances of their centres in units of its size. */
     private static final double NEAREST = 0.5;
 
@@ -97,7 +100,7 @@ final class Tracklet {
         double lost = Math.sqrt(covariance(mine, mine));
         double gained = Math.sqrt(covariance(others, others));
         return covariance(mine, others) < -LEAST_EXCHANGED * lost * gained
-                && Math.min(lost, gained) > Math.max(lost, gained) / 2
+                && Math.min(lost, gained) > Math.max(LEAST_CHANGE * whole, Math.max(lost, gained) / 2)
                 && nearest > NEAREST * Math.sqrt(whole)
                 && nearest < FARTHEST * Math.sqrt(whole);
     }

@@ -33,8 +33,8 @@ final class MotionEvidence {
     private static final double MOVING_FULLY = 5;
     /** {@linkplain FrameTokens#support Support} at which evidence counts in full. */
     private static final double SUPPORTED = 0.2;
-    /** Below this share of cells that follow the camera, no ground is seen. */
-    private static final double LEAST_GROUND = 0.25;
+    /** Below this share of cells that follow the camera, no ground is seen. Open water has an eighth, a dark room a fifth. */
+    private static final double LEAST_GROUND = 1.0 / 6;
 
     private static final double FOLLOWED_FROM = 0.93;
     private static final double FOLLOWED_FULLY = 0.98;
