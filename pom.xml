@@ -339,7 +339,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>-Xmx2g -Djava.awt.headless=true</argLine>
+            <!-- As in the launcher: to compile well what runs for a moment takes longer than to run it. -->
+            <argLine>-Xmx2g -Djava.awt.headless=true -XX:+UseParallelGC -XX:Tier4InvocationThreshold=200000
+              -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=1600000</argLine>
             <!-- Most tests use one core. -->
             <forkCount>${tests.forks}</forkCount>
             <groups>${tests.groups}</groups>

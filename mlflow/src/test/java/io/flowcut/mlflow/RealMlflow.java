@@ -99,6 +99,8 @@ public final class RealMlflow implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("server.log").toFile());
         builder.environment().putAll(Map.of("MLFLOW_DISABLE_TELEMETRY", "true", "DO_NOT_TRACK", "true"));
+        // Processes for jobs, which nothing here gives it, would take longer to start than the server.
+        builder.environment().put("MLFLOW_SERVER_ENABLE_JOB_EXECUTION", "false");
         builder.environment().putAll(environment);
         RealMlflow server = new RealMlflow(builder.start(), "http://127.0.0.1:" + port);
         server.awaitHealthy(folder.resolve("server.log"));
