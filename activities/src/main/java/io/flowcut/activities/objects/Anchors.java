@@ -13,6 +13,9 @@ final class Anchors {
     /** What distance beyond that weighs beside what motion says. */
     private static final double TRUST = 3;
 
+    /** Mean distance below which two groups of points look like one object: parts of one have about 1, two that overlap about 2 or more. */
+    private static final double TOGETHER = 1.5;
+
     private final List<FrameTokens> shot;
     private final int width;
     private final int height;
@@ -42,6 +45,24 @@ final class Anchors {
             }
         }
         return count == 0 ? 0 : TRUST * Math.max(0, sum / count);
+    }
+
+    /** Whether two groups of points look like one object, by the pairs that are at most so many cells apart. Not where none was looked at. */
+    boolean together(List<Trajectory> some, List<Trajectory> others, double within) {
+        double sum = 0;
+        int count = 0;
+        for (Trajectory one : some) {
+            for (Trajectory other : others) {
+                for (int t = Math.max(one.first(), other.first()); one.isSeen(t) && other.isSeen(t); t++) {
+                    float[] anchors = shot.get(t).anchors();
+                    if (anchors.length > 0 && one.distance(other, t) < within) {
+                        sum += distance(anchors, token(one, t), token(other, t));
+                        count++;
+                    }
+                }
+            }
+        }
+        return sum < TOGETHER * count;
     }
 
     /** The token that a point is on. */

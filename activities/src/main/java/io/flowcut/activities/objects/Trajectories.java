@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Points on objects, followed through a shot and grouped by object (Brox and Malik, Object Segmentation by Long Term Analysis
@@ -20,7 +22,7 @@ import java.util.PriorityQueue;
  * <p>Points of one object keep their distance. Those of two objects do not, if these move apart anywhere in the shot. Groups are
  * joined, the surest first, while more speaks for it than against (Keuper, Andres and Brox, Motion Trajectory Segmentation via
  * Minimum Cost Multicuts, ICCV 2015). What moves too fast to be followed for long belongs to what is beside it, if nothing
- * speaks against that.
+ * speaks against that. Groups that never part are one object if they look like one.
  */
 final class Trajectories {
     /** Cells between points. */
@@ -44,6 +46,8 @@ final class Trajectories {
     private static final double BESIDE_LOOKS = 5;
 
     private static final double NEAR_LOOKS = 12;
+    /** Share of their frames in which two groups are beside each other that never part. */
+    private static final double NEVER_PART = 0.9;
 
     private final int width;
     private final int height;
@@ -102,7 +106,7 @@ final class Trajectories {
             return way;
         }
 
-        private double distance(Trajectory other, int frame) {
+        double distance(Trajectory other, int frame) {
             float dx = other.x(frame) - x(frame);
             float dy = other.y(frame) - y(frame);
             return Math.sqrt(dx * dx + dy * dy);
@@ -232,8 +236,27 @@ final class Trajectories {
         }
         join(groups, bonds, false);
         join(groups, bonds, true);
+        joinPieces(groups, bonds, anchors);
         groups.removeIf(List::isEmpty);
         return groups;
+    }
+
+    /** Joins groups that never part and look like one object: the ends of a car that comes near, the limbs of a fast dancer. */
+    private static void joinPieces(List<List<Trajectory>> groups, List<Map<Integer, Bond>> bonds, Anchors anchors) {
+        List<Integer> largestFirst = IntStream.range(0, groups.size())
+                .boxed()
+                .sorted(Comparator.comparingInt(i -> -groups.get(i).size()))
+                .toList();
+        for (int i : largestFirst) {
+            List<Trajectory> whole = groups.get(i);
+            for (int j : new TreeSet<>(bonds.get(i).keySet())) {
+                List<Trajectory> piece = groups.get(j);
+                if (shareBeside(whole, piece) >= NEVER_PART && anchors.together(whole, piece, NEAR_LOOKS)) {
+                    whole.addAll(piece);
+                    piece.clear();
+                }
+            }
+        }
     }
 
     /** Joins groups as long as there is a bond above 0, the strongest first; in doubt only those that are mostly beside each other. */
@@ -252,7 +275,7 @@ final class Trajectories {
         while (!best.isEmpty()) {
             Link link = best.remove();
             if (!link.bond.equals(bonds.get(link.one).get(link.other))
-                    || (inDoubt && !areMostlyBeside(groups.get(link.one), groups.get(link.other)))) {
+                    || (inDoubt && shareBeside(groups.get(link.one), groups.get(link.other)) <= 0.5)) {
                 continue;
             }
             boolean larger = bonds.get(link.one).size() >= bonds.get(link.other).size();
@@ -274,7 +297,8 @@ final class Trajectories {
         }
     }
 
-    private static boolean areMostlyBeside(List<Trajectory> some, List<Trajectory> others) {
+    /** Of the frames that show both groups, the share in which they are beside each other. */
+    private static double shareBeside(List<Trajectory> some, List<Trajectory> others) {
         BitSet both = new BitSet();
         BitSet beside = new BitSet();
         for (Trajectory one : some) {
@@ -285,7 +309,7 @@ final class Trajectories {
                 }
             }
         }
-        return 2 * beside.cardinality() > both.cardinality();
+        return (double) beside.cardinality() / Math.max(1, both.cardinality());
     }
 
     private static void offer(PriorityQueue<Link> best, int one, int other, Bond bond, boolean inDoubt) {

@@ -100,6 +100,21 @@ class TrajectoriesTest {
     }
 
     @Test
+    void partsThatMoveEachByItselfAndNeverPartAreOneWhereTheyLookLikeOne() {
+        add(10, 9, 30, 10, (x, y, t) -> new double[] {x + t, y});
+        add(20, 20, 30, 10, (x, y, t) -> new double[] {x - t, y});
+        assertThat(found()).hasSize(2);
+        assertThat(found(new float[LookNetwork.ANCHOR * WIDTH * HEIGHT])).hasSize(1);
+    }
+
+    @Test
+    void objectsThatPartAreTwoAlsoWhereTheyLookLikeOne() {
+        add(10, 9, 12, 10, (x, y, t) -> new double[] {x + 3 * Math.max(0, t - 2), y});
+        add(10, 20, 12, 10, (x, y, t) -> new double[] {x, y});
+        assertThat(found(new float[LookNetwork.ANCHOR * WIDTH * HEIGHT])).hasSize(2);
+    }
+
+    @Test
     void anObjectThatTurnsIsOne() {
         add(20, 10, 20, 16, (x, y, t) -> {
             double angle = 0.12 * t;
