@@ -201,11 +201,11 @@ class Backbone:
         return x[1:].reshape(rows, columns, WIDTH)
 
 
-def videos(runs: list[Path]) -> dict[str, list[Video]]:
+def videos(runs: list[Path], every: int = EVERY) -> dict[str, list[Video]]:
     """What is labelled, by subject: videos of one name in several runs show the same."""
     found: dict[str, list[Video]] = {}
     for run in runs:
-        for name, frames in labelled(run):
+        for name, frames in labelled(run, every):
             found.setdefault(name, []).append(frames)
     return found
 
@@ -222,7 +222,7 @@ def subjects(backbone: Backbone, found: dict[str, list[Video]]) -> dict[str, lis
     return seen
 
 
-def labelled(run: Path) -> list[tuple[str, Video]]:
+def labelled(run: Path, every: int) -> list[tuple[str, Video]]:
     """The videos of a run, with every so many pictures and their masks."""
     videos = []
     for video in json.loads((run / "run.json").read_text())["videos"]:
@@ -231,7 +231,7 @@ def labelled(run: Path) -> list[tuple[str, Video]]:
         masks = sorted((run / "masks" / video["videoId"]).glob("*.png"))
         if len(pictures) != len(masks):
             raise SystemExit(f"{folder}: has {len(pictures)} pictures, but {len(masks)} are labelled")
-        videos.append((video["videoId"], list(zip(pictures, masks))[EVERY // 2::EVERY]))
+        videos.append((video["videoId"], list(zip(pictures, masks))[every // 2::every]))
     return videos
 
 

@@ -9,6 +9,7 @@ import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.flow.FlowStep;
 import io.flowcut.activities.flow.FramePairing;
 import io.flowcut.activities.ncut.NcutStep;
+import io.flowcut.activities.objects.FusionNetwork;
 import io.flowcut.activities.objects.LookNetwork;
 import io.flowcut.activities.objects.ObjectFinder;
 import io.flowcut.activities.objects.TokensStep;
@@ -49,6 +50,7 @@ public final class ChunkKeys {
     private final String network;
     private final boolean cutsByWhatMoves;
     private final String look;
+    private final String fusion;
     private final String outliner;
     private final Map<Step, List<ModelUse>> models = new EnumMap<>(Step.class);
 
@@ -71,11 +73,15 @@ public final class ChunkKeys {
         this.config = config;
         Optional<ModelUse> looking = methods.look(config).map(LookNetwork::model);
         look = looking.map(ModelUse::sha256).orElse("");
+        Optional<ModelUse> fusing = looking.map(any -> FusionNetwork.model());
+        fusion = fusing.map(ModelUse::sha256).orElse("");
         try (FlowEstimator flow = methods.estimators().apply(config.flow())) {
             estimator = flow.identity();
             models.put(
                     Step.FLOW,
-                    Stream.concat(flow.model().stream(), looking.stream()).toList());
+                    Stream.of(flow.model(), looking, fusing)
+                            .flatMap(Optional::stream)
+                            .toList());
         }
         outliner = outliner(methods);
         boolean asksWhatMoves = false;
@@ -159,7 +165,7 @@ public final class ChunkKeys {
     /** Token masks, by whichever way the objects are found. */
     StepKey tokenMasks(FrameRange chunk) {
         return switch (config.steps()) {
-            case MOTION -> ObjectFinder.key(tokens(all()), chunk);
+            case MOTION -> ObjectFinder.key(tokens(all()), fusion, chunk);
             case CUTS -> NcutStep.key(features(chunk), config.ncut());
             case MODEL -> PredictStep.key(video, chunk, config.prediction(), network);
         };

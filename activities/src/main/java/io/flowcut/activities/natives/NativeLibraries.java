@@ -20,6 +20,7 @@ import org.bytedeco.javacpp.PointerPointer;
 import org.bytedeco.openblas.global.openblas_nolapack;
 import org.bytedeco.opencv.global.opencv_calib3d;
 import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_dnn;
 import org.bytedeco.opencv.global.opencv_highgui;
 import org.bytedeco.opencv.global.opencv_imgcodecs;
 import org.bytedeco.opencv.global.opencv_imgproc;
@@ -97,6 +98,7 @@ public final class NativeLibraries {
                 opencv_imgcodecs.class,
                 WithoutWindows.class,
                 opencv_calib3d.class,
+                opencv_dnn.class,
                 opencv_video.class);
     }
 

@@ -97,8 +97,9 @@ final class Background {
      *
      * @param objects by frame and pixel: above 0.5 is an object, 0 surely ground
      * @param evidence with the camera's motion, in cells of {@code grid}
+     * @return what was added to each pixel, before it was held between 0 and 1
      */
-    void process(float[][] objects, List<Evidence> evidence, FlowField grid) {
+    float[][] process(float[][] objects, List<Evidence> evidence, FlowField grid) {
         @Nullable Homography[][] ways = ways(evidence);
         Look[] now = new Look[objects.length];
         IntStream.range(0, now.length)
@@ -121,6 +122,32 @@ final class Background {
                 objects[t][i] = Math.min(1, Math.max(0, objects[t][i] + change[i]));
             }
         }
+        return changes;
+    }
+
+    /** The pictures of the shot in Lab, 3 bytes a pixel. */
+    List<byte[]> pictures() {
+        return pictures;
+    }
+
+    /**
+     * How a frame differs from another one that the camera's motion lays over it, in levels of a channel.
+     *
+     * @return empty where there is no such frame, or the camera's way to it is not known
+     */
+    Optional<float[]> difference(int frame, int other, List<Evidence> evidence, FlowField grid, PlaneFilter filter) {
+        if (other < 0 || other >= pictures.size()) {
+            return Optional.empty();
+        }
+        Optional<Homography> way = Optional.of(Homography.IDENTITY);
+        for (int t = frame; t != other; t += Integer.signum(other - frame)) {
+            Optional<Homography> step =
+                    other > frame ? evidence.get(t).next() : evidence.get(t).last();
+            way = way.flatMap(sofar -> step.map(next -> next.after(sofar)));
+        }
+        return way.map(known ->
+                        new Homography(new double[] {1, 0, -0.5, 0, 1, -0.5, 0, 0, 1}).after(inPixels(known, grid)))
+                .map(map -> filter.difference(pictures.get(frame), pictures.get(other), map.values(), width, height));
     }
 
     /** What the look of the pixels adds to an object, by how alike their places are now and usually. */
@@ -207,15 +234,20 @@ final class Background {
         return off * off;
     }
 
-    /** For each pixel the one that the camera's motion leads to; -1 outside. */
-    private int[] places(Homography way, FlowField grid) {
-        int[] places = new int[width * height];
+    /** A way in cells as one from the middle of a pixel to a place that is counted from the corner of the picture. */
+    private Homography inPixels(Homography way, FlowField grid) {
         double across = (double) width / grid.width();
         double down = (double) height / grid.height();
         Homography toCells = new Homography(
                 new double[] {1 / across, 0, 0.5 / across - 0.5, 0, 1 / down, 0.5 / down - 0.5, 0, 0, 1});
         Homography toPixels = new Homography(new double[] {across, 0, across / 2, 0, down, down / 2, 0, 0, 1});
-        double[] map = toPixels.after(way).after(toCells).values();
+        return toPixels.after(way).after(toCells);
+    }
+
+    /** For each pixel the one that the camera's motion leads to; -1 outside. */
+    private int[] places(Homography way, FlowField grid) {
+        int[] places = new int[width * height];
+        double[] map = inPixels(way, grid).values();
         for (int y = 0, i = 0; y < height; y++) {
             double u = map[1] * y + map[2];
             double v = map[4] * y + map[5];

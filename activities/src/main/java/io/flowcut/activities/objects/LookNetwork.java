@@ -6,13 +6,9 @@ import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.video.ModelUse;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 
 /**
  * How much each part of a picture looks like an object: a small network that learned from FlowCut's own labels says it by the
@@ -21,9 +17,9 @@ import java.util.Objects;
  */
 public final class LookNetwork {
     /** The transformer, and what makes the numbers that trained models see. These need the file as it is. */
-    private static final String FEATURES = "/model/objectness.bin";
+    private static final String FEATURES = "objectness.bin";
 
-    private static final String LOOK = "/model/look.bin";
+    private static final String LOOK = "look.bin";
     private static final int HIDDEN = 64;
     private static final int LOOK_HIDDEN = 128;
     /**
@@ -90,8 +86,9 @@ public final class LookNetwork {
     private record Network(VisionTransformer features, Layer numbers, Judge look, Judge anchors) {}
 
     private static final class Digest {
-        static final String FEATURES = Sha256.of(read(LookNetwork.FEATURES));
-        static final String ALL = Sha256.of((FEATURES + Sha256.of(read(LOOK))).getBytes(StandardCharsets.US_ASCII));
+        static final String FEATURES = Sha256.of(ShippedWeights.read(LookNetwork.FEATURES));
+        static final String ALL =
+                Sha256.of((FEATURES + Sha256.of(ShippedWeights.read(LOOK))).getBytes(StandardCharsets.US_ASCII));
     }
 
     private static final class Loaded {
@@ -119,21 +116,13 @@ public final class LookNetwork {
 
     private static Network load() {
         NativeLibraries.load();
-        ByteBuffer from = ByteBuffer.wrap(read(FEATURES)).order(ByteOrder.LITTLE_ENDIAN);
-        ByteBuffer look = ByteBuffer.wrap(read(LOOK)).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer from = ByteBuffer.wrap(ShippedWeights.read(FEATURES)).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer look = ByteBuffer.wrap(ShippedWeights.read(LOOK)).order(ByteOrder.LITTLE_ENDIAN);
         return new Network(
                 new VisionTransformer(from),
                 Layer.read(from, VisionTransformer.WIDTH, HIDDEN),
                 Judge.read(look, 1),
                 Judge.read(look, ANCHOR));
-    }
-
-    private static byte[] read(String resource) {
-        try (InputStream in = Objects.requireNonNull(LookNetwork.class.getResourceAsStream(resource), resource)) {
-            return in.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**

@@ -22,11 +22,11 @@ import java.util.function.Supplier;
 /**
  * Finds the objects of a video: {@linkplain MotionEvidence evidence} of motion and {@linkplain LookNetwork what looks like an
  * object} are {@linkplain MotionAndLook joined} over the {@linkplain ShotGraph graph} of a shot, and are outlined by the
- * {@linkplain Background background} and by the {@linkplain CarriedLook look}.
+ * {@linkplain Background background}. {@link Fusion} has the last word on each pixel.
  */
 public final class ObjectFinder {
     private static final String STEP = "objects";
-    private static final int VERSION = 15;
+    private static final int VERSION = 16;
 
     /** Frames of a shot that are looked at together; memory grows with them. */
     private static final int MOST_FRAMES = 240;
@@ -49,9 +49,10 @@ public final class ObjectFinder {
      * The key of the objects of a chunk: they depend on the whole video.
      *
      * @param tokens key of the tokens of the whole video
+     * @param fusion digest of the {@link FusionNetwork}, or nothing
      */
-    public static StepKey key(StepKey tokens, FrameRange chunk) {
-        return StepKey.of(STEP, VERSION).input(tokens.hex()).frames(chunk);
+    public static StepKey key(StepKey tokens, String fusion, FrameRange chunk) {
+        return StepKey.of(STEP, VERSION).input(tokens.hex()).input(fusion).frames(chunk);
     }
 
     public static StepKey shots(StepKey flow) {

@@ -1,6 +1,5 @@
 package io.flowcut.activities.objects;
 
-import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.mask.CoarseMasks;
 import io.flowcut.activities.mask.CoarseMasksCodec;
@@ -25,6 +24,7 @@ final class PartStep implements FrameStep<PartStep.Input> {
     private final List<FrameRange> parts;
     private final VideoRecords records;
     private final FrameSource source;
+    private final Fusion fusion = new Fusion();
     private int next;
 
     /** A part, with its pictures as its background sees them. */
@@ -63,28 +63,18 @@ final class PartStep implements FrameStep<PartStep.Input> {
     }
 
     /** The masks of each frame of a part. */
-    private static List<CoarseMasks> masks(Input part, PlaneFilter filter) {
+    private List<CoarseMasks> masks(Input part, PlaneFilter filter) {
         List<FrameTokens> tokens = part.tokens();
-        int rows = tokens.get(0).rows();
-        int columns = tokens.get(0).columns();
-        int height = Background.FINER * rows;
-        int width = Background.FINER * columns;
-        Optional<ShotOpinion> found = ShotOpinion.of(part.flows(), tokens, filter);
+        int height = Background.FINER * tokens.get(0).rows();
+        int width = Background.FINER * tokens.get(0).columns();
+        Optional<FoundShot> found = FoundShot.of(part.flows(), tokens, part.background(), filter);
         if (found.isEmpty()) {
             return Collections.nCopies(tokens.size(), new CoarseMasks(height, width, List.of()));
         }
-        ShotOpinion opinion = found.get();
-        float[][] objects = new float[tokens.size()][];
-        for (int t = 0; t < objects.length; t++) {
-            objects[t] = filter.resize(opinion.values()[t], columns, rows, 1, width, height);
-            for (int i = 0; i < objects[t].length; i++) {
-                objects[t][i] /= (float) (2 * opinion.border());
-            }
-        }
-        FlowField grid = part.flows().get(0).forward().orElseThrow();
-        part.background().process(objects, opinion.evidence(), grid);
-        new CarriedLook(part.flows(), tokens, filter).process(objects, width, height);
-        return new TouchingObjects(height, width, filter).process(objects, part.flows(), opinion.evidence(), tokens);
+        FoundShot shot = found.get();
+        float[][] objects = fusion.process(shot, part.flows(), tokens, filter);
+        return new TouchingObjects(height, width, filter)
+                .process(objects, part.flows(), shot.opinion().evidence(), tokens);
     }
 
     /** One record for all frames: each one's after its length. */
@@ -126,5 +116,7 @@ final class PartStep implements FrameStep<PartStep.Input> {
 
     /** What the parts are read from is the caller's. */
     @Override
-    public void close() {}
+    public void close() {
+        fusion.close();
+    }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.video;
 
+import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.opencv.global.opencv_core;
@@ -87,8 +88,27 @@ public final class PlaneFilter implements AutoCloseable {
      * @return the mean absolute difference of the channels, per pixel
      */
     public float[] difference(byte[] picture, byte[] other, float[] places, int width, int height) {
-        byte[] seen = remap(other, places, width, height);
-        float[] difference = new float[width * height];
+        return difference(picture, remap(other, places, width, height));
+    }
+
+    /** The same where a homography gives the places: 3x3, row by row. */
+    public float[] difference(byte[] picture, byte[] other, double[] homography, int width, int height) {
+        source.create(height, width, opencv_core.CV_8UC3);
+        source.data().put(other);
+        try (DoublePointer numbers = new DoublePointer(homography);
+                Mat map = new Mat(3, 3, opencv_core.CV_64F, numbers);
+                Size size = new Size(width, height);
+                Scalar border = new Scalar()) {
+            int how = opencv_imgproc.INTER_LINEAR | opencv_imgproc.WARP_INVERSE_MAP;
+            opencv_imgproc.warpPerspective(source, target, map, size, how, opencv_core.BORDER_REPLICATE, border);
+        }
+        byte[] seen = new byte[other.length];
+        target.data().get(seen);
+        return difference(picture, seen);
+    }
+
+    private static float[] difference(byte[] picture, byte[] seen) {
+        float[] difference = new float[picture.length / 3];
         for (int i = 0, p = 0; i < difference.length; i++, p += 3) {
             int sum = Math.abs((picture[p] & 0xff) - (seen[p] & 0xff))
                     + Math.abs((picture[p + 1] & 0xff) - (seen[p + 1] & 0xff))

@@ -49,6 +49,29 @@ class BackgroundTest {
     }
 
     @Test
+    void aFrameDiffersFromOthersLaidOverItWhereTheObjectIsAndNotWhereTheCameraMoved() {
+        PannedShot shot = new PannedShot(2, 60, 70, 80, 90, 100);
+        FlowField grid = shot.cells().get(0).forward().orElseThrow();
+        try (PlaneFilter filter = new PlaneFilter()) {
+            List<Evidence> evidence = new MotionEvidence(filter).process(shot.cells(), shot.tokens());
+            for (int other : new int[] {0, 4}) {
+                float[] difference = shot.background()
+                        .difference(2, other, evidence, grid, filter)
+                        .orElseThrow();
+                assertThat(shot.means(2, difference, PannedShot.HEIGHT, PannedShot.WIDTH)[0])
+                        .isGreaterThan(10);
+                // A row above the square, without the border that the other frame does not show.
+                float[] above = Arrays.copyOfRange(difference, 20 * PannedShot.WIDTH + 5, 21 * PannedShot.WIDTH - 5);
+                for (float ground : above) {
+                    assertThat(ground).isLessThan(2);
+                }
+            }
+            assertThat(shot.background().difference(2, 5, evidence, grid, filter))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void saysLittleWherePicturesNeverLookTheSame() {
         Background background = new Background(ROWS, COLUMNS);
         Random random = new Random(5);

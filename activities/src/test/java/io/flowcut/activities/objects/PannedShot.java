@@ -138,6 +138,22 @@ record PannedShot(int pan, int... places) {
         return tokenRecords().stream().map(FrameTokens::decode).toList();
     }
 
+    /** A background that has all pictures. */
+    Background background() {
+        Background background = new Background(HEIGHT / Background.FINER, WIDTH / Background.FINER);
+        IntStream.range(0, frames()).forEach(frame -> background.add(picture(frame)));
+        return background;
+    }
+
+    /** A grid with 1 on the square and 0 on the ground. */
+    float[] plane(int frame, int rows, int columns) {
+        float[] plane = new float[rows * columns];
+        for (int i = 0; i < plane.length; i++) {
+            plane[i] = covers(frame, (i % columns + 0.5) / columns, (i / columns + 0.5) / rows) ? 1 : 0;
+        }
+        return plane;
+    }
+
     /** The mean of a grid's values on the square, and on the ground. */
     double[] means(int frame, float[] values, int rows, int columns) {
         double[] sums = new double[2];
