@@ -1,47 +1,39 @@
 #!/bin/bash
-# Teaches FlowCut the look of objects from its own labels, with no human annotation, and scores it on clips that it did not see. Forty
-# minutes on two cores.
+# Teaches FlowCut the look of objects and the fusion from its own labels, with no human annotation, and scores the new labels. 75 minutes
+# on two cores.
 #
 #   docs/own_model.sh DATA OUT
 #
-# DATA has davis/ and unlabelled/, as ../shared/data; OUT must not be there yet. PYTHON names a Python with
-# activities/models/requirements.txt. The weights are then in OUT/look.bin, and in the program of this checkout.
+# DATA has davis/, unlabelled/, unlabelled_truth/ and second/, as ../shared/data; OUT must not be there yet. PYTHON names a Python with
+# activities/models/requirements.txt. The weights are then in the program of this checkout.
 set -euo pipefail
 here=$(cd "$(dirname "$0")/.." && pwd)
-own=$here/activities/src/main/resources/model/look.bin
+own=$here/activities/src/main/resources/model
 data=$1
 out=$2
-folds=3
 [ ! -e "$out" ] || { echo "$out is there already" >&2; exit 2; }
 
-for clips in davis/JPEGImages/480p unlabelled; do
-    "$here/flowcut" label "$data/$clips"/*/ --out "$out/${clips%%/*}" -q
+# Of the known clips, unlabelled/ has the rest. The other sequences there are whole.
+known=("$data"/davis/JPEGImages/480p/*/)
+rest=()
+whole=()
+for clip in "$data"/unlabelled/*/; do
+    if [ -d "$data/davis/JPEGImages/480p/$(basename "$clip")" ]; then rest+=("$clip"); else whole+=("$clip"); fi
 done
-"${PYTHON:-python3}" "$here/activities/models/train_look.py" "$out/davis" "$out/unlabelled" --out "$out/look.bin" --folds $folds
+"$here/flowcut" label "${known[@]}" --out "$out/known" -q
+"$here/flowcut" label "${rest[@]}" --out "$out/rest" -q
+"$here/flowcut" label "${whole[@]}" --out "$out/whole" -q
 
-# Labels the clips of a folder whose subjects a fold did not see.
-label_unseen() {
-    local fold=$1 name=$2 clips=("${@:3}")
-    "$here/flowcut" label "${clips[@]}" --out "$out/unseen-$fold-$name" -q
-    mkdir -p "$out/unseen/$name"
-    cp -r "$out/unseen-$fold-$name/masks/." "$out/unseen/$name"
+"${PYTHON:-python3}" "$here/activities/models/train_look.py" "$out/known" "$out/rest" "$out/whole" --out "$own/look.bin"
+# The fusion learns from cues that have the new look.
+(cd "$here" && ./mvnw -q -B -Plauncher test-compile -pl activities -am)
+"${PYTHON:-python3}" "$here/activities/models/train_fusion.py" "$out/known" "$out/rest" --work "$out/fusion" --out "$own/fusion.onnx"
+
+# The launcher builds the program again with the new weights.
+score() {
+    "$here/flowcut" label "${@:3}" --out "$out/new-$1" -q
+    "$here/flowcut" evaluate tracks --gt "$data/$2" --pred "$out/new-$1/masks"
 }
-
-# The launcher builds the program again for each of the weights.
-for fold in $(seq $folds); do
-    cp "$out/look.bin.$fold" "$own"
-    known=()
-    whole=()
-    while read -r clip; do
-        if [ -d "$data/davis/JPEGImages/480p/$clip" ]; then
-            known+=("$data/davis/JPEGImages/480p/$clip")
-        else
-            whole+=("$data/unlabelled/$clip")
-        fi
-    done <"$out/look.bin.$fold.txt"
-    label_unseen "$fold" known "${known[@]}"
-    label_unseen "$fold" whole "${whole[@]}"
-done
-cp "$out/look.bin" "$own"
-"$here/flowcut" evaluate tracks --gt "$data/davis" --pred "$out/unseen/known"
-"$here/flowcut" evaluate tracks --gt "$data/unlabelled_truth" --pred "$out/unseen/whole"
+score known davis "${known[@]}"
+score whole unlabelled_truth "${whole[@]}"
+score second second "$data/second/JPEGImages"
