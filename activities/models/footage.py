@@ -1,10 +1,10 @@
 """Videos that FlowCut labelled, as the stuff that generated clips are made of: grounds, objects and textures."""
-from pathlib import Path
 from typing import NamedTuple
 
 import cv2
 import numpy as np
-from PIL import Image
+
+from train_objectness import Video, opened, tracks
 
 WIDTH, HEIGHT = 432, 240  # of generated clips: FlowCut estimates flow at this size
 UNKNOWN = 255  # in a truth: nobody knows what is there
@@ -17,9 +17,8 @@ class Footage(NamedTuple):
     tracks: list[np.ndarray]
 
     @staticmethod
-    def read(frames: list[tuple[Path, Path]]) -> "Footage":
-        return Footage([np.array(Image.open(picture).convert("RGB")) for picture, _ in frames],
-                       [np.array(Image.open(mask)) for _, mask in frames])
+    def read(frames: Video) -> "Footage":
+        return Footage([np.array(opened(picture)) for picture, _ in frames], [tracks(mask) for _, mask in frames])
 
     def moments(self, frames: int, step: int, choice: np.random.Generator) -> np.ndarray:
         """Frames one after the other, forwards or backwards; at an end of the video they turn round."""

@@ -241,7 +241,7 @@ final class Trajectories {
         return groups;
     }
 
-    /** Joins groups that never part and look like one object: the ends of a car that comes near, the limbs of a fast dancer. */
+    /** Joins groups that never part and look like one object: the ends of a car that comes near fast. */
     private static void joinPieces(List<List<Trajectory>> groups, List<Map<Integer, Bond>> bonds, Anchors anchors) {
         List<Integer> largestFirst = IntStream.range(0, groups.size())
                 .boxed()
