@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 final class ResidualMotion {
     /** To be raised when the same frames give other values. */
-    static final int VERSION = 3;
+    static final int VERSION = 4;
 
     /** Picture width, in pixels, at which the noise below is given. */
     private static final double REFERENCE_WIDTH = 432;

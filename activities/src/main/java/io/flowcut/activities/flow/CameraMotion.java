@@ -2,7 +2,7 @@ package io.flowcut.activities.flow;
 
 import java.util.Arrays;
 import org.bytedeco.javacpp.DoublePointer;
-import org.bytedeco.javacpp.indexer.FloatIndexer;
+import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.opencv.global.opencv_calib3d;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.opencv_core.Mat;
@@ -17,6 +17,9 @@ public final class CameraMotion {
     private static final int GRID = 54;
 
     private static final int SMALLEST_STEP = 2;
+    /** Vectors that RANSAC is shown, at most: it only has to find a start, and most of its time goes into fitting what it found. */
+    private static final int SHOWN = 300;
+
     private static final int RANSAC_ITERATIONS = 500;
     private static final double CONFIDENCE = 0.995;
     private static final int ROUNDS = 3;
@@ -159,13 +162,16 @@ public final class CameraMotion {
         }
     }
 
+    /** Some of the points, from all over the field. */
     private static Mat points(float[] values) {
-        Mat mat = new Mat(values.length / 2, 1, opencv_core.CV_32FC2);
-        try (FloatIndexer indexer = mat.createIndexer()) {
-            for (int i = 0; i < values.length / 2; i++) {
-                indexer.put(i, 0, 0, values[2 * i]);
-                indexer.put(i, 0, 1, values[2 * i + 1]);
-            }
+        int all = values.length / 2;
+        float[] some = new float[2 * Math.min(all, SHOWN)];
+        for (int i = 0; i < some.length; i += 2) {
+            System.arraycopy(values, 2 * (i * all / some.length), some, i, 2);
+        }
+        Mat mat = new Mat(some.length / 2, 1, opencv_core.CV_32FC2);
+        try (FloatPointer data = new FloatPointer(mat.data())) {
+            data.put(some);
         }
         return mat;
     }

@@ -26,7 +26,7 @@ import java.util.zip.InflaterInputStream;
  * all high bytes of a field come before the low ones.
  */
 public final class CoarseFlow implements FrameStep<CoarseFlow.Input> {
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
     /** Cells of the grid on its longer side: an eighth of 854. */
     private static final int CELLS = 107;
 

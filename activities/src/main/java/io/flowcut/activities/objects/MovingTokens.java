@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record MovingTokens(int rows, int columns, float[] values) {
     /** To be raised when the same chunk gives others. */
-    public static final int VERSION = 3;
+    public static final int VERSION = 4;
 
     /**
      * Looks at a chunk.

@@ -181,23 +181,32 @@ final class ShotGraph {
         return spread;
     }
 
+    /** With Jacobi's preconditioner: landmarks have many more edges than other tokens. */
     private void conjugateGradients(double[] x, double[] own, double[] residual, double[] product, double wanted) {
-        double[] direction = residual.clone();
-        double left = dot(residual, residual);
-        for (int iteration = 0; iteration < MOST_ITERATIONS && left > wanted; iteration++) {
+        double[] direction = new double[x.length];
+        double left = precondition(residual, own, direction);
+        for (int iteration = 0; iteration < MOST_ITERATIONS && dot(residual, residual) > wanted; iteration++) {
             multiply(direction, own, product);
             double step = left / dot(direction, product);
             for (int i = 0; i < x.length; i++) {
                 x[i] += step * direction[i];
                 residual[i] -= step * product[i];
             }
-            double next = dot(residual, residual);
+            double next = precondition(residual, own, product);
             double share = next / left;
             for (int i = 0; i < x.length; i++) {
-                direction[i] = residual[i] + share * direction[i];
+                direction[i] = product[i] + share * direction[i];
             }
             left = next;
         }
+    }
+
+    /** Divides the residual by the diagonal; returns the product of both. */
+    private double precondition(double[] residual, double[] own, double[] divided) {
+        for (int i = 0; i < divided.length; i++) {
+            divided[i] = residual[i] / (own[i] + degrees[i]);
+        }
+        return dot(residual, divided);
     }
 
     /** y = (diag(own) + L) x, with the graph's Laplacian L. */

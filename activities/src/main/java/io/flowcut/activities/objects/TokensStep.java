@@ -24,7 +24,7 @@ import java.util.OptionalInt;
 
 /** The {@linkplain FrameTokens tokens} of each frame, from its picture, those beside it and its flow. */
 public final class TokensStep implements FrameStep<TokensStep.Input> {
-    private static final int VERSION = 5;
+    private static final int VERSION = 6;
     /** Bytes a pixel of a frame in work: pictures that its neighbours hold as well, and planes at the size of the flow. */
     private static final long BYTES_PER_PIXEL = 48;
 
@@ -168,20 +168,16 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         int width = flow.width();
         int height = flow.height();
         Homography camera = new CameraMotion().process(flow);
-        float[] byCamera = new float[2 * width * height];
         float[] byFlow = new float[2 * width * height];
         for (int y = 0, i = 0; y < height; y++) {
             for (int x = 0; x < width; x++, i += 2) {
-                double scale = camera.scale(x, y);
-                byCamera[i] = (float) camera.x(x, y, scale);
-                byCamera[i + 1] = (float) camera.y(x, y, scale);
                 byFlow[i] = x + flow.vectors()[i];
                 byFlow[i + 1] = y + flow.vectors()[i + 1];
             }
         }
         double sigma = Math.max(0.5, SMOOTHING * Math.max(width, height));
         byte[] there = other.reduced(width, height);
-        float[] cameraError = filter.difference(frame, there, byCamera, width, height);
+        float[] cameraError = filter.difference(frame, there, camera.values(), width, height);
         float[] flowError = filter.difference(frame, there, byFlow, width, height);
         cameraError = filter.blur(cameraError, width, height, 1, sigma);
         flowError = filter.blur(flowError, width, height, 1, sigma);

@@ -30,7 +30,7 @@ import java.util.Map;
  * model's input.
  */
 public final class PredictStep implements FrameStep<PredictStep.Clip> {
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
     /** Frames of a clip, as in training. */
     private static final int FRAMES = 2;
 
