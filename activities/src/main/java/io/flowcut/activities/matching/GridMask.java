@@ -1,7 +1,6 @@
 package io.flowcut.activities.matching;
 
 import io.flowcut.activities.flow.FlowField;
-import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Rle;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -34,11 +33,6 @@ record GridMask(int width, int height, float[] values, int area) {
             }
         }
         return of(width, height, values);
-    }
-
-    /** The pixels of a frame that lie in the cells inside. */
-    Rle on(int frameWidth, int frameHeight) {
-        return Rle.encode(BinaryMask.likely(values, width, height)).resized(frameWidth, frameHeight);
     }
 
     /**

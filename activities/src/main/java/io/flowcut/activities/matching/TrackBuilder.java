@@ -3,11 +3,9 @@ package io.flowcut.activities.matching;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowField;
-import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.Identity;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Tracklet.Sighting;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
@@ -24,7 +22,6 @@ import java.util.Optional;
  * <ol>
  *   <li>The last mask of every tracklet is carried to the next frame along the flow. Each tracklet gets at most one of the
  *       masks there, by {@link HungarianAssignment} on IoU; masks without a tracklet begin one. Masks of one {@link Identity} are one tracklet.
- *   <li>A tracklet without a mask is taken to be where it is expected, if it is found again soon and nothing else is there.
  *   <li>In the end, what was not seen for a while is joined ({@link TrackletLinker}), and then parts of one object ({@link
  *       Tracklet#isPartOfOneWith}, {@link Tracklet#isPieceOf}).
  * </ol>
@@ -96,7 +93,6 @@ public final class TrackBuilder {
             owner.see(Sighting.of(frames, found.get(i), cells.get(i)));
             live.put(owner, cells.get(i));
         }
-        guess(masks);
         frames++;
     }
 
@@ -129,25 +125,6 @@ public final class TrackBuilder {
         return owners;
     }
 
-    /** Notes where those are that were not found, as far as nothing else is there. */
-    private void guess(FrameMasks masks) {
-        if (live.keySet().stream().allMatch(tracklet -> tracklet.last() == frames)) {
-            return;
-        }
-        byte[] taken = new byte[masks.width() * masks.height()];
-        masks.masks().forEach(mask -> mask.mask().paint(taken, (byte) 1));
-        live.forEach((tracklet, expected) -> {
-            if (tracklet.last() < frames && !tracklet.isIdentified()) {
-                byte[] pixels = new byte[taken.length];
-                expected.on(masks.width(), masks.height()).forEachPixel(i -> {
-                    pixels[i] = (byte) (1 - taken[i]);
-                    taken[i] = 1;
-                });
-                tracklet.guess(frames, Rle.encode(new BinaryMask(masks.width(), masks.height(), pixels)));
-            }
-        });
-    }
-
     /** The tracks of the shot, the best first; to be called once, after the last frame. No pixel is in two tracks. */
     public List<Track> finish() {
         int fewest = Math.min(config.minTrackFrames(), Math.max(1, frames / 2));
@@ -170,9 +147,10 @@ public final class TrackBuilder {
             joined = false;
             for (int i = 0; i < whole.size(); i++) {
                 for (int j = i + 1; j < whole.size(); j++) {
-                    if (whole.get(i).isPartOfOneWith(whole.get(j))
-                            || whole.get(j).isPieceOf(whole.get(i))) {
-                        whole.get(i).join(whole.remove(j--));
+                    Tracklet one = whole.get(i);
+                    Tracklet other = whole.get(j);
+                    if (one.overlaps(other) && (one.isPartOfOneWith(other) || other.isPieceOf(one))) {
+                        one.join(whole.remove(j--));
                         joined = true;
                     }
                 }

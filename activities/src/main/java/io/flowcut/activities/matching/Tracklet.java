@@ -5,10 +5,8 @@ import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,8 +33,10 @@ final class Tracklet {
     /** Frames of a piece, at most, as a share of those of the rest: two who walk arm in arm are both seen all the time. */
     private static final double FLEETING = 0.5;
 
+    /** Share of their area that pieces hand to each other from frame to frame, at least: two objects side by side have less than 0.02. */
+    private static final double RESTLESS = 0.025;
+
     private final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
-    private final Map<Integer, Rle> guesses = new HashMap<>();
 
     /** Of each identity that it has, since when that holds. */
     private final Set<Integer> identified = new HashSet<>();
@@ -45,7 +45,7 @@ final class Tracklet {
         identified.add(identity.since());
     }
 
-    /** Whether its object was followed before the matching: then it is whole, and hidden where it has no mask. */
+    /** Whether its object was followed before the matching: then it is whole. */
     boolean isIdentified() {
         return !identified.isEmpty();
     }
@@ -59,9 +59,9 @@ final class Tracklet {
         sightings.merge(sighting.frame(), sighting, Sighting::with);
     }
 
-    /** Takes where the object should be in a frame in which it was not found. */
-    void guess(int frame, Rle mask) {
-        guesses.put(frame, mask);
+    /** Whether each begins before the other one has ended; few do in a long shot. */
+    boolean overlaps(Tracklet other) {
+        return first() <= other.last() && other.first() <= last();
     }
 
     /**
@@ -105,9 +105,12 @@ final class Tracklet {
                 && nearest < FARTHEST * Math.sqrt(whole);
     }
 
-    /** Whether it is a piece of another one, as a leg that swings: found by itself for a while, and hardly ever away from it. */
+    /**
+     * Whether it is a piece of another one, as a leg that swings. It is hardly ever away from it, and either is found by itself only for a
+     * while, or the border between them jumps about.
+     */
     boolean isPieceOf(Tracklet rest) {
-        if (isIdentified() || rest.isIdentified() || seen() > FLEETING * rest.seen()) {
+        if (isIdentified() || rest.isIdentified() || (seen() > FLEETING * rest.seen() && handedOver(rest) < RESTLESS)) {
             return false;
         }
         int away = 0;
@@ -119,6 +122,26 @@ final class Tracklet {
             }
         }
         return true;
+    }
+
+    /**
+     * The mean share of their area that one of the two loses from a frame to the next, and the other one gains. What both gain or lose
+     * counts against it, so that masks which are merely unsteady have none.
+     */
+    private double handedOver(Tracklet other) {
+        double sum = 0;
+        for (Sighting mine : sightings.values()) {
+            Sighting theirs = other.sightings.get(mine.frame());
+            Sighting myNext = sightings.get(mine.frame() + 1);
+            Sighting theirNext = other.sightings.get(mine.frame() + 1);
+            if (theirs != null && myNext != null && theirNext != null) {
+                double gained = myNext.area() - mine.area();
+                double lost = theirs.area() - theirNext.area();
+                double common = Math.min(Math.abs(gained), Math.abs(lost)) / (mine.area() + theirs.area());
+                sum += Math.signum(gained * lost) * common;
+            }
+        }
+        return sum / seen();
     }
 
     /** Whether it was not found in a frame, but before and after it. */
@@ -142,7 +165,6 @@ final class Tracklet {
     void join(Tracklet other) {
         identified.addAll(other.identified);
         other.sightings.values().forEach(this::see);
-        other.guesses.forEach(guesses::putIfAbsent);
     }
 
     /** By frame, at least one. */
@@ -171,17 +193,11 @@ final class Tracklet {
         return sum / seen() * Math.sqrt((double) seen() / frames);
     }
 
-    /** Its masks by frame; where it was not found for a moment, the guesses with a score of 0. */
+    /** Its masks by frame. */
     List<TrackMask> masks() {
-        NavigableMap<Integer, TrackMask> masks = new TreeMap<>();
-        guesses.forEach((frame, mask) -> {
-            if (frame < last() && mask.area() > 0) {
-                masks.put(frame, new TrackMask(frame, mask, 0));
-            }
-        });
-        sightings.forEach(
-                (frame, sighting) -> masks.put(frame, new TrackMask(frame, sighting.mask(), sighting.score())));
-        return List.copyOf(masks.values());
+        return sightings.values().stream()
+                .map(one -> new TrackMask(one.frame(), one.mask(), one.score()))
+                .toList();
     }
 
     /**

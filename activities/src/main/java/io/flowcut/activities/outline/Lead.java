@@ -21,8 +21,7 @@ record Lead(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMask> trac
 
     static Lead of(Track track) {
         NavigableMap<Integer, TrackMask> masks = new TreeMap<>();
-        // Guesses have no score.
-        track.masks().stream().filter(mask -> mask.score() > 0).forEach(mask -> masks.put(mask.frame(), mask));
+        track.masks().forEach(mask -> masks.put(mask.frame(), mask));
         return new Lead(masks, masks);
     }
 

@@ -21,7 +21,7 @@ import java.util.function.IntConsumer;
 /** The masks of a stretch of a video with outlines by a network, from those that a conditional random field drew. Not thread-safe. */
 public final class OutlineStep {
     /** To be raised whenever the same masks and frames give other outlines. */
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
 
     /** Pixels that pictures are reduced to, for all those of a shot are in memory. */
     private static final double MOST_PIXELS = 1024 * 576;

@@ -58,16 +58,13 @@ class TrackBuilderTest {
     }
 
     @Test
-    void fillsFramesInWhichTheObjectWasNotFound() {
+    void goesOnAfterFramesInWhichTheObjectWasNotFound() {
         List<Track> tracks = track(
                 9,
                 t -> t >= 3 && t <= 5 ? Scene.frame(t) : Scene.frame(t, Scene.box(10 * t, 20)),
                 t -> Scene.moving(10, 0));
         assertThat(tracks).hasSize(1);
-        assertThat(tracks.get(0).masks()).hasSize(9).allSatisfy(mask -> {
-            assertThat(mask.mask().iou(Scene.box(10 * mask.frame(), 20))).isGreaterThan(0.9);
-            assertThat(mask.score()).isEqualTo(mask.frame() >= 3 && mask.frame() <= 5 ? 0 : 0.8);
-        });
+        assertThat(tracks.get(0).masks()).extracting(TrackMask::frame).containsExactly(0, 1, 2, 6, 7, 8);
         assertThat(tracks.get(0).score()).isCloseTo(0.8 * Math.sqrt(6 / 9.0), within(1e-12));
     }
 
@@ -229,8 +226,8 @@ class TrackBuilderTest {
                 .start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).isZero();
-        // The last three frames are not filled: nothing comes after them.
-        assertThat(printed.trim()).isEqualTo(Integer.toString(frames - 3));
+        // It is away for three frames of every fifty.
+        assertThat(printed.trim()).isEqualTo(Integer.toString(frames / 50 * 47));
     }
 
     /** The upper half moves right, the lower half left. */
@@ -290,6 +287,23 @@ class TrackBuilderTest {
         assertThat(track(20, passing, TrackBuilderTest::still)).hasSize(2);
         assertThat(track(20, t -> Scene.frame(t, body, limb), TrackBuilderTest::still))
                 .hasSize(2);
+    }
+
+    @Test
+    void piecesWhoseBorderJumpsAboutAreOneObjectAndUnsteadyCompanionsAreTwo() {
+        IntFunction<FrameMasks> dancer = t -> {
+            int upper = 20 + 4 * (t % 3);
+            return Scene.frame(t, Scene.box(30, 5, 30, upper), Scene.box(30, 5 + upper, 30, 48 - upper));
+        };
+        IntFunction<FrameMasks> companions =
+                t -> Scene.frame(t, Scene.box(30, 5, 20, 30 + 6 * (t % 2)), Scene.box(50, 5, 20, 30 + 6 * (t % 3)));
+
+        assertThat(track(24, dancer, TrackBuilderTest::still))
+                .singleElement()
+                .satisfies(track -> assertThat(track.masks())
+                        .hasSize(24)
+                        .allSatisfy(mask -> assertThat(mask.mask()).isEqualTo(Scene.box(30, 5, 30, 48))));
+        assertThat(track(24, companions, TrackBuilderTest::still)).hasSize(2);
     }
 
     @Test
