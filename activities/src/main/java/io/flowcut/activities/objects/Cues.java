@@ -5,12 +5,11 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.objects.MotionEvidence.Evidence;
 import io.flowcut.activities.video.PlaneFilter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
  * All that speaks for or against an object at each pixel of a shot, as {@link FusionNetwork} is shown it. The network learned from
- * these very numbers: a change of them, or of what they are made of, needs a new training. Thread-safe.
+ * such numbers: after a change of them, or of what they are made of, measure it, and a new training beside it. Thread-safe.
  */
 final class Cues {
     /** What is left of the trust after each frame: in the look, which few frames have, and in what was found in the others. */
@@ -112,14 +111,9 @@ final class Cues {
         return inPixels(looks[frame], filter);
     }
 
-    /** The speed of each pixel against the camera, in cells a frame. Where no ground is seen, nothing is known to stand still. */
+    /** The speed of each pixel against the camera, in cells a frame. */
     float[] speed(int frame, PlaneFilter filter) {
-        Evidence evidence = shot.opinion().evidence().get(frame);
-        float[] speeds = speeds(evidence);
-        if (evidence.motion().isEmpty()) {
-            Arrays.fill(speeds, 1);
-        }
-        return inPixels(speeds, filter);
+        return inPixels(speeds(shot.opinion().evidence().get(frame)), filter);
     }
 
     private float[] inPixels(float[] cells, PlaneFilter filter) {

@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * How surely each token of a shot moves by itself.
  *
  * <p>Each cell is followed for some frames to both sides. Its motion against the camera counts as evidence where it is
- * large beside the error of going there and back: water, smoke and leaves move much, and cannot be followed. Where next to
- * nothing in the shot moves as a camera would make it, there is no ground to see, only water; then what can be followed is
- * the object. What moves as the ground does, only faster, counts less: rocks and plants close to a moving camera do.
+ * large beside the error of going there and back: water, smoke and leaves move much, and cannot be followed. What moves as the
+ * ground does, only faster, counts less: rocks and plants close to a moving camera do.
  */
 final class MotionEvidence {
     /** Frames that a cell is followed to each side. */
@@ -31,13 +30,13 @@ final class MotionEvidence {
     private static final double MOVING_FROM = 2;
 
     private static final double MOVING_FULLY = 5;
-    /** {@linkplain FrameTokens#support Support} at which evidence counts in full. */
-    private static final double SUPPORTED = 0.2;
-    /** Below this share of cells that follow the camera, no ground is seen. Open water has an eighth, a dark room a fifth. */
-    private static final double LEAST_GROUND = 1.0 / 6;
+    /**
+     * {@linkplain FrameTokens#support Support} from which evidence counts, and counts in full. A plain surface, such as the roof of a
+     * train, looks the same by any motion: it has a support of 0, and keeps a third.
+     */
+    private static final double SUPPORTED_FROM = -0.1;
 
-    private static final double FOLLOWED_FROM = 0.93;
-    private static final double FOLLOWED_FULLY = 0.98;
+    private static final double SUPPORTED_FULLY = 0.2;
     private static final int FEWEST_TRUSTED = 50;
     /** What moves as the ground does, only faster, may lie close to the camera: this share of its evidence does not count. */
     private static final double NEAR = 0.7;
@@ -60,23 +59,21 @@ final class MotionEvidence {
      *
      * @param residual the flow without the camera's, x and y a cell
      * @param error distance from where a cell is to where it comes back to
-     * @param followed from 0 to 1: whether it comes back
      */
-    private record Side(
-            FlowField flow, Homography camera, float[] residual, float[] error, float[] followed, double ground) {}
+    private record Side(FlowField flow, Homography camera, float[] residual, float[] error) {}
 
     /**
      * Where the cells of a frame have moved after some frames, per cell and frame.
      *
      * @param near from 0 to 1: whether a cell moves as the ground does, only faster
      */
-    private record Path(float[] motion, float[] error, float[] followed, float[] near, boolean[] inside) {}
+    private record Path(float[] motion, float[] error, float[] near, boolean[] inside) {}
 
     /**
      * What is found of a frame.
      *
      * @param moving evidence from 0 to 1, per token
-     * @param motion the motion against the camera on the coarse grid, x and y a cell, in cells; none where no ground is seen
+     * @param motion the motion against the camera on the coarse grid, x and y a cell, in cells; none without flow
      */
     record Evidence(float[] moving, Optional<FlowField> motion, Optional<Homography> next, Optional<Homography> last) {}
 
@@ -90,21 +87,14 @@ final class MotionEvidence {
         int frames = flows.size();
         @Nullable Side[] forward = new @Nullable Side[frames];
         @Nullable Side[] backward = new @Nullable Side[frames];
-        double ground = 0;
-        int sides = 0;
         for (int t = 0; t + 1 < frames; t++) {
             Optional<FlowField> there = flows.get(t).forward();
             Optional<FlowField> back = flows.get(t + 1).backward();
             if (there.isPresent() && back.isPresent()) {
-                Side first = side(there.get(), back.get());
-                Side second = side(back.get(), there.get());
-                forward[t] = first;
-                backward[t + 1] = second;
-                ground += first.ground() + second.ground();
-                sides += 2;
+                forward[t] = side(there.get(), back.get());
+                backward[t + 1] = side(back.get(), there.get());
             }
         }
-        boolean grounded = ground >= LEAST_GROUND * sides;
         List<Evidence> evidence = new ArrayList<>(frames);
         for (int t = 0; t < frames; t++) {
             FrameTokens frame = tokens.get(t);
@@ -117,10 +107,8 @@ final class MotionEvidence {
                 Path other = next != null && last != null ? last : one;
                 FlowField size =
                         flows.get(t).forward().or(flows.get(t)::backward).orElseThrow();
-                moving = grounded
-                        ? moving(one, other, size.width(), size.height(), frame)
-                        : followed(one, other, size.width(), size.height(), frame);
-                motion = grounded ? Optional.of(motion(forward[t], backward[t], size)) : motion;
+                moving = moving(one, other, size.width(), size.height(), frame);
+                motion = Optional.of(motion(forward[t], backward[t], size));
             }
             evidence.add(new Evidence(moving, motion, camera(forward[t]), camera(backward[t])));
         }
@@ -148,7 +136,6 @@ final class MotionEvidence {
         int cells = width * height;
         float[] vectors = flow.vectors();
         float[] error = new float[cells];
-        float[] followed = new float[cells];
         boolean[] trusted = new boolean[cells];
         BilinearSampler target = new BilinearSampler(width, height);
         int trust = 0;
@@ -162,9 +149,6 @@ final class MotionEvidence {
                 double off = FlowField.length(dx + bx, dy + by);
                 double length = FlowField.length(dx, dy);
                 error[i] = (float) off;
-                // The criterion of Sundaram, Brox and Keutzer, ECCV 2010, made soft.
-                double limit = 0.01 * (length * length + bx * bx + by * by) + 0.25 / 16;
-                followed[i] = (float) Math.exp(-off * off / (2 * limit));
                 trusted[i] = off < 0.1 + 0.1 * length;
                 trust += trusted[i] ? 1 : 0;
             }
@@ -173,18 +157,14 @@ final class MotionEvidence {
                 ? Homography.IDENTITY
                 : cameraMotion.process(flow, (x, y) -> trusted[y * width + x]);
         float[] residual = new float[2 * cells];
-        int ground = 0;
         for (int y = 0, i = 0; y < height; y++) {
             for (int x = 0; x < width; x++, i++) {
                 double scale = camera.scale(x, y);
                 residual[2 * i] = (float) (x + vectors[2 * i] - camera.x(x, y, scale));
                 residual[2 * i + 1] = (float) (y + vectors[2 * i + 1] - camera.y(x, y, scale));
-                double length = FlowField.length(vectors[2 * i], vectors[2 * i + 1]);
-                double size = FlowField.length(residual[2 * i], residual[2 * i + 1]);
-                ground += trusted[i] && size < 0.12 + 0.1 * length ? 1 : 0;
             }
         }
-        return new Side(flow, camera, residual, error, followed, (double) ground / cells);
+        return new Side(flow, camera, residual, error);
     }
 
     private static @Nullable Path follow(@Nullable Side[] sides, int frame, int step) {
@@ -196,8 +176,7 @@ final class MotionEvidence {
         int height = start.flow().height();
         int cells = width * height;
         BilinearSampler place = new BilinearSampler(width, height);
-        Path path =
-                new Path(new float[cells], new float[cells], new float[cells], new float[cells], new boolean[cells]);
+        Path path = new Path(new float[cells], new float[cells], new float[cells], new boolean[cells]);
         for (int i = 0; i < cells; i++) {
             float x = i % width;
             float y = i / width;
@@ -206,8 +185,6 @@ final class MotionEvidence {
             float wayX = 0;
             float wayY = 0;
             float error = 0;
-            float followed = 0;
-            float chain = 1;
             int steps = 0;
             boolean inside = true;
             for (int t = frame; steps < REACH && inside && t >= 0 && t < sides.length; t += step) {
@@ -219,8 +196,6 @@ final class MotionEvidence {
                 dx += place.value(side.residual(), 2, 0);
                 dy += place.value(side.residual(), 2, 1);
                 error += place.value(side.error(), 1, 0);
-                chain *= place.value(side.followed(), 1, 0);
-                followed += chain;
                 float stepX = place.value(side.flow().vectors(), 2, 0);
                 float stepY = place.value(side.flow().vectors(), 2, 1);
                 wayX += stepX;
@@ -233,7 +208,6 @@ final class MotionEvidence {
             path.motion()[i] = (float) FlowField.length(dx, dy) / steps;
             path.near()[i] = (float) near(dx, dy, wayX - dx, wayY - dy);
             path.error()[i] = error / steps;
-            path.followed()[i] = followed / steps;
             path.inside()[i] = inside;
         }
         return path;
@@ -259,7 +233,7 @@ final class MotionEvidence {
         for (int i = 0; i < evidence.length; i++) {
             double ratio = motion[i] / (NOISE + error[i]);
             evidence[i] = (float) (step(Math.log(Math.max(ratio, 1e-3)), Math.log(MOVING_FROM), Math.log(MOVING_FULLY))
-                    * step(frame.support()[i], 0, SUPPORTED)
+                    * step(frame.support()[i], SUPPORTED_FROM, SUPPORTED_FULLY)
                     * (1 - NEAR * near[i]));
         }
         return evidence;
@@ -276,18 +250,6 @@ final class MotionEvidence {
             joined[i] = unit * (both ? Math.min(first[i], second[i]) : inside);
         }
         return joined;
-    }
-
-    private float[] followed(Path one, Path other, int width, int height, FrameTokens frame) {
-        float[] followed = new float[width * height];
-        for (int i = 0; i < followed.length; i++) {
-            followed[i] = Math.max(one.followed()[i], other.followed()[i]);
-        }
-        followed = filter.resize(followed, width, height, 1, frame.columns(), frame.rows());
-        for (int i = 0; i < followed.length; i++) {
-            followed[i] = (float) step(followed[i], FOLLOWED_FROM, FOLLOWED_FULLY);
-        }
-        return followed;
     }
 
     private static double step(double value, double from, double fully) {

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  */
 public final class ObjectFinder {
     private static final String STEP = "objects";
-    private static final int VERSION = 17;
+    private static final int VERSION = 18;
 
     /** Frames of a shot that are looked at together; memory grows with them. */
     private static final int MOST_FRAMES = 240;

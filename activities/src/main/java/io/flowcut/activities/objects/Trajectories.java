@@ -259,7 +259,7 @@ final class Trajectories {
         }
     }
 
-    /** Joins groups as long as there is a bond above 0, the strongest first; in doubt only those that are mostly beside each other. */
+    /** Joins groups as long as there is a bond above 0, the strongest first. */
     private static void join(List<List<Trajectory>> groups, List<Map<Integer, Bond>> bonds, boolean inDoubt) {
         PriorityQueue<Link> best = new PriorityQueue<>(Comparator.comparingDouble(Link::sum)
                 .reversed()
@@ -275,7 +275,7 @@ final class Trajectories {
         while (!best.isEmpty()) {
             Link link = best.remove();
             if (!link.bond.equals(bonds.get(link.one).get(link.other))
-                    || (inDoubt && shareBeside(groups.get(link.one), groups.get(link.other)) <= 0.5)) {
+                    || areMostlyApart(groups.get(link.one), groups.get(link.other))) {
                 continue;
             }
             boolean larger = bonds.get(link.one).size() >= bonds.get(link.other).size();
@@ -297,15 +297,23 @@ final class Trajectories {
         }
     }
 
+    /** Only near points have bonds. So a few of them would join a man and the sofa that he brushes against. */
+    private static boolean areMostlyApart(List<Trajectory> some, List<Trajectory> others) {
+        return shareBeside(some, others) <= 0.5;
+    }
+
     /** Of the frames that show both groups, the share in which they are beside each other. */
     private static double shareBeside(List<Trajectory> some, List<Trajectory> others) {
         BitSet both = new BitSet();
         BitSet beside = new BitSet();
         for (Trajectory one : some) {
             for (Trajectory other : others) {
-                for (int t = Math.max(one.first, other.first); t < Math.min(one.end(), other.end()); t++) {
+                int end = Math.min(one.end(), other.end());
+                for (int t = beside.nextClearBit(Math.max(one.first, other.first));
+                        t < end;
+                        t = beside.nextClearBit(t + 1)) {
                     both.set(t);
-                    beside.set(t, beside.get(t) || one.distance(other, t) < NEAR);
+                    beside.set(t, one.distance(other, t) < NEAR);
                 }
             }
         }

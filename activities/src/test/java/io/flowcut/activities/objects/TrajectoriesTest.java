@@ -6,6 +6,7 @@ import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.objects.Trajectories.Trajectory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -112,6 +113,18 @@ class TrajectoriesTest {
         add(10, 9, 12, 10, (x, y, t) -> new double[] {x + 3 * Math.max(0, t - 2), y});
         add(10, 20, 12, 10, (x, y, t) -> new double[] {x, y});
         assertThat(found(new float[LookNetwork.ANCHOR * WIDTH * HEIGHT])).hasSize(2);
+    }
+
+    @Test
+    void objectsThatSomethingJoinsForAMomentAreTwo() {
+        add(10, 2, 10, 10, (x, y, t) -> new double[] {x, y});
+        add(4, 26, 30, 10, (x, y, t) -> new double[] {x, y});
+        for (int t = 4; t < 9; t++) {
+            for (int row = 12; row < 26; row++) {
+                Arrays.fill(objects[t], row * WIDTH + 12, row * WIDTH + 18, 1);
+            }
+        }
+        assertThat(found()).hasSize(2);
     }
 
     @Test
