@@ -149,7 +149,7 @@ public final class TrackBuilder {
                 for (int j = i + 1; j < whole.size(); j++) {
                     Tracklet one = whole.get(i);
                     Tracklet other = whole.get(j);
-                    if (one.overlaps(other) && (one.isPartOfOneWith(other) || other.isPieceOf(one))) {
+                    if (one.mayShareAnObjectWith(other) && (one.isPartOfOneWith(other) || other.isPieceOf(one))) {
                         one.join(whole.remove(j--));
                         joined = true;
                     }

@@ -45,11 +45,6 @@ final class Tracklet {
         identified.add(identity.since());
     }
 
-    /** Whether its object was followed before the matching: then it is whole. */
-    boolean isIdentified() {
-        return !identified.isEmpty();
-    }
-
     /** Whether it may go on with a mask that has none of its identities. */
     boolean mayBe(@Nullable Identity other) {
         return other == null || !identified.contains(other.since());
@@ -59,9 +54,12 @@ final class Tracklet {
         sightings.merge(sighting.frame(), sighting, Sighting::with);
     }
 
-    /** Whether each begins before the other one has ended; few do in a long shot. */
-    boolean overlaps(Tracklet other) {
-        return first() <= other.last() && other.first() <= last();
+    /**
+     * Whether both may be parts of one object. What was followed before the matching is whole; and parts are seen at the same time, as few
+     * tracklets of a long shot are.
+     */
+    boolean mayShareAnObjectWith(Tracklet other) {
+        return identified.isEmpty() && other.identified.isEmpty() && first() <= other.last() && other.first() <= last();
     }
 
     /**
@@ -70,9 +68,6 @@ final class Tracklet {
      * meet; and what is found again had not become a part of the other one.
      */
     boolean isPartOfOneWith(Tracklet other) {
-        if (isIdentified() || other.isIdentified()) {
-            return false;
-        }
         int from = Math.max(first(), other.first());
         int to = Math.min(last(), other.last());
         int around = Math.max(FEWEST_FRAMES, (to - from) / 2);
@@ -110,7 +105,7 @@ final class Tracklet {
      * while, or the border between them jumps about.
      */
     boolean isPieceOf(Tracklet rest) {
-        if (isIdentified() || rest.isIdentified() || (seen() > FLEETING * rest.seen() && handedOver(rest) < RESTLESS)) {
+        if (seen() > FLEETING * rest.seen() && handedOver(rest) < RESTLESS) {
             return false;
         }
         int away = 0;

@@ -65,6 +65,10 @@ class TrackBuilderTest {
                 t -> Scene.moving(10, 0));
         assertThat(tracks).hasSize(1);
         assertThat(tracks.get(0).masks()).extracting(TrackMask::frame).containsExactly(0, 1, 2, 6, 7, 8);
+        assertThat(tracks.get(0).masks()).allSatisfy(mask -> {
+            assertThat(mask.mask().iou(Scene.box(10 * mask.frame(), 20))).isGreaterThan(0.9);
+            assertThat(mask.score()).isEqualTo(0.8);
+        });
         assertThat(tracks.get(0).score()).isCloseTo(0.8 * Math.sqrt(6 / 9.0), within(1e-12));
     }
 
