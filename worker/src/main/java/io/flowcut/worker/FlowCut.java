@@ -36,6 +36,7 @@ public final class FlowCut {
     }
 
     public static void main(String[] arguments) {
+        NativeLibraries.skipBuildsForGpus();
         if (arguments.length > 2 && List.of("label", "predict").contains(arguments[0])) {
             // The first step would wait for them, and a processor is free while the command is read.
             NativeLibraries.begin();

@@ -55,6 +55,14 @@ public final class NativeLibraries {
                 ErrorType.NATIVE_LIBRARY, library + " does not load on this machine: " + reason, thrown);
     }
 
+    /**
+     * Keeps JavaCPP from its search for the libraries of CUDA, which takes as long as to load all others. It holds for the process, so it is
+     * not for an application of others. Networks on a GPU are not concerned: they do not run by JavaCPP.
+     */
+    public static void skipBuildsForGpus() {
+        System.getProperties().putIfAbsent("org.bytedeco.javacpp.platform.extension", "-cpu");
+    }
+
     /** Begins to load OpenBLAS and OpenCV on a thread of its own. Whoever needs them waits for it, and is told how it went. */
     public static void begin() {
         Thread loading = new Thread(() -> Pictures.LIBRARIES.libraries(), "native libraries");

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  */
 public final class ObjectFinder {
     private static final String STEP = "objects";
-    private static final int VERSION = 18;
+    private static final int VERSION = 19;
 
     /** Frames of a shot that are looked at together; memory grows with them. */
     private static final int MOST_FRAMES = 240;
@@ -60,11 +60,11 @@ public final class ObjectFinder {
     }
 
     /**
-     * Stores the shots of a video, and token masks for each frame.
+     * Stores the shots of a video, and token masks for each frame. It goes on at the first chunk whose masks are missing.
      *
      * @param chunks all chunks, in the order of the video
      * @param video opens the video, in which objects are looked for; without it only shots are found
-     * @param progress is told the finished frames
+     * @param progress is told the frames whose objects are found
      */
     public ObjectsFound process(List<Chunk> chunks, Optional<Supplier<FrameSource>> video, StepProgress progress) {
         long start = System.nanoTime();
@@ -74,13 +74,12 @@ public final class ObjectFinder {
             findShots(chunks, frames, progress);
         }
         List<Integer> shots = shots();
-        if (video.isPresent()
-                && !chunks.stream().allMatch(chunk -> store.has(chunk.objects().hex()))) {
-            known = false;
-            findObjects(chunks, shots, frames, video.get(), progress);
+        int reused = known ? frames : 0;
+        if (video.isPresent()) {
+            reused = Math.min(reused, findObjects(chunks, parts(shots, frames), video.get(), progress));
         }
         double seconds = (System.nanoTime() - start) * 1e-9;
-        return new ObjectsFound(shots, new StepStats(STEP, known ? 0 : frames, known ? frames : 0, seconds));
+        return new ObjectsFound(shots, new StepStats(STEP, frames - reused, reused, seconds));
     }
 
     /**
@@ -101,10 +100,10 @@ public final class ObjectFinder {
 
     private void findShots(List<Chunk> chunks, int frames, StepProgress progress) {
         ShotChanges changes = new ShotChanges();
-        try (VideoRecords records = new VideoRecords(store, chunks)) {
+        try (VideoRecords records = new VideoRecords(store, chunks, 0)) {
             for (int t = 0; t < frames; t++) {
                 changes.add(records.flow(), records.tokens());
-                progress.finished(t / 2);
+                progress.finished(0);
             }
         }
         List<Integer> shots = changes.finish();
@@ -113,24 +112,36 @@ public final class ObjectFinder {
         store.write(shotsKey.hex(), out -> Records.append(out, starts.array()));
     }
 
-    private void findObjects(
-            List<Chunk> chunks, List<Integer> shots, int frames, Supplier<FrameSource> video, StepProgress progress) {
-        List<FrameRange> parts = parts(shots, frames);
+    /** Returns the number of frames before the first part that had to be looked at. */
+    private int findObjects(
+            List<Chunk> chunks, List<FrameRange> all, Supplier<FrameSource> video, StepProgress progress) {
         Deque<Chunk> open = new ArrayDeque<>(chunks);
+        while (!open.isEmpty() && store.has(open.getFirst().objects().hex())) {
+            open.removeFirst();
+            progress.finished(0);
+        }
+        if (open.isEmpty()) {
+            return all.get(all.size() - 1).end();
+        }
+        int missing = open.getFirst().frames().first();
+        List<FrameRange> parts =
+                all.stream().filter(part -> part.end() > missing).toList();
+        int first = parts.get(0).first();
         Deque<byte[]> found = new ArrayDeque<>();
-        AtomicInteger done = new AtomicInteger();
-        try (VideoRecords records = new VideoRecords(store, chunks);
+        AtomicInteger done = new AtomicInteger(first);
+        try (VideoRecords records = new VideoRecords(store, chunks, first);
                 FrameSource source = video.get()) {
-            Runnable report = () -> progress.finished((frames + done.get()) / 2);
+            Runnable report = () -> progress.finished(done.get());
             Consumer<byte[]> keep = part -> {
                 List<byte[]> masks = PartStep.frames(part);
-                found.addAll(masks);
+                found.addAll(masks.subList(Math.max(0, missing - done.get()), masks.size()));
                 write(open, found);
                 done.addAndGet(masks.size());
                 report.run();
             };
             runner.runParts(new PartStep(parts, records, source), parts.size(), progress.attempt(), keep, report);
         }
+        return first;
     }
 
     /** The shots of a video, long ones in equal parts. */

@@ -30,7 +30,7 @@ final class PartStep implements FrameStep<PartStep.Input> {
     /** A part, with its pictures as its background sees them. */
     record Input(List<FlowPair> flows, List<FrameTokens> tokens, Background background) {}
 
-    /** @param parts in order, all frames of the video */
+    /** @param parts in order, without holes */
     PartStep(List<FrameRange> parts, VideoRecords records, FrameSource source) {
         this.parts = parts;
         this.records = records;

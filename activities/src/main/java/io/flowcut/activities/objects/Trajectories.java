@@ -42,9 +42,7 @@ final class Trajectories {
     private static final double FAST = 1;
 
     private static final double FAST_ERROR = 0.15;
-    /** Cells from which on the look tells two points from each other, and within which points have to come to be compared by it. */
-    private static final double BESIDE_LOOKS = 5;
-
+    /** Cells within which points have to come to be compared by their look. */
     private static final double NEAR_LOOKS = 12;
     /** Share of their frames in which two groups are beside each other that never part. */
     private static final double NEVER_PART = 0.9;
@@ -341,9 +339,7 @@ final class Trajectories {
             sum += distance;
         }
         double distance = sum / frames + NOISE;
-        double look = distance > BESIDE_LOOKS && nearest < NEAR_LOOKS
-                ? -anchors.apart(one, other, from, from + frames) / distance
-                : 0;
+        double look = nearest < NEAR_LOOKS ? -anchors.apart(one, other, from, from + frames) / distance : 0;
         if (nearest > (frames < FEWEST_FRAMES ? BESIDE : NEAR)) {
             return look == 0 ? Bond.NONE : new Bond(look, 0);
         }

@@ -12,15 +12,22 @@ final class VideoRecords implements AutoCloseable {
     private final ChunkedRecords flows;
     private final ChunkedRecords tokens;
 
-    VideoRecords(RecordStore store, List<ObjectFinder.Chunk> chunks) {
+    /** @param first the frame that is read first */
+    VideoRecords(RecordStore store, List<ObjectFinder.Chunk> all, int first) {
+        List<ObjectFinder.Chunk> chunks =
+                all.stream().filter(chunk -> chunk.frames().end() > first).toList();
         List<FrameRange> ranges =
                 chunks.stream().map(ObjectFinder.Chunk::frames).toList();
         flows = new ChunkedRecords(
+                first,
                 store,
                 ranges,
                 chunks.stream().map(ObjectFinder.Chunk::coarseFlow).toList());
         tokens = new ChunkedRecords(
-                store, ranges, chunks.stream().map(ObjectFinder.Chunk::tokens).toList());
+                first,
+                store,
+                ranges,
+                chunks.stream().map(ObjectFinder.Chunk::tokens).toList());
     }
 
     FlowPair flow() {

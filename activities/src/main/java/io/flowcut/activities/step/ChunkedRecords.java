@@ -18,22 +18,21 @@ public final class ChunkedRecords implements AutoCloseable {
     private int skipped;
 
     /**
+     * @param frame the one that is read first, of the first chunk
      * @param chunks chunks in the order of the video, without holes
      * @param keys for each chunk the key of the step's output
      */
-    public ChunkedRecords(RecordStore store, List<FrameRange> chunks, List<StepKey> keys) {
+    public ChunkedRecords(int frame, RecordStore store, List<FrameRange> chunks, List<StepKey> keys) {
         this.store = store;
         this.chunks = chunks.iterator();
         this.keys = keys.iterator();
+        skipped = frame - chunks.get(0).first();
     }
 
-    /** The records from a frame of the first chunk on. */
+    /** The same, with the key that a function gives each chunk. */
     public static ChunkedRecords from(
             int frame, RecordStore store, List<FrameRange> chunks, Function<FrameRange, StepKey> key) {
-        ChunkedRecords records =
-                new ChunkedRecords(store, chunks, chunks.stream().map(key).toList());
-        records.skipped = frame - chunks.get(0).first();
-        return records;
+        return new ChunkedRecords(frame, store, chunks, chunks.stream().map(key).toList());
     }
 
     public byte[] next() {

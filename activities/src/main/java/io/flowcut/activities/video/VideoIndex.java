@@ -178,7 +178,7 @@ public sealed interface VideoIndex {
     /** The same, with frames whose longer side has at most {@code longest} pixels. */
     static FrameSource open(VideoInfo info, Storage storage, int longest) {
         Location place = Location.of(info.source().uri());
-        VideoIndex index = readJson(storage.artifacts(), info.index(), VideoIndex.class);
+        VideoIndex index = RecentIndices.read(storage.artifacts(), info.index());
         if (index.frames() != info.frames()) {
             throw FlowCutException.badInput(place.toString(), "the index belongs to another video");
         }

@@ -13,12 +13,16 @@ import io.flowcut.activities.step.StepRecords;
 import io.flowcut.activities.storage.FileArtifactStore;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.StepStats;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,6 +178,37 @@ class ObjectFinderTest {
         store.remove(last);
         assertThat(finder.process(chunks, video, progress).stats().computed()).isEqualTo(4);
         assertThat(store.has(last)).isTrue();
+    }
+
+    @Test
+    void goesOnWithThePartInWhichItWasStopped() {
+        PannedShot shot =
+                new PannedShot(2, IntStream.range(0, 12).map(t -> 80 + 3 * t).toArray());
+        List<ObjectFinder.Chunk> chunks = chunks(shot, 4);
+        StepKey key = StepKey.of("shots", 0);
+        byte[] starts = ByteBuffer.allocate(3 * Integer.BYTES)
+                .putInt(0)
+                .putInt(3)
+                .putInt(9)
+                .array();
+        store.write(key.hex(), out -> Records.append(out, starts));
+        ObjectFinder finder = new ObjectFinder(store, new FrameRunner(FrameWorkers.none()), key);
+        finder.process(chunks, Optional.of(shot::source), progress);
+        List<ArtifactRef> whole = chunks.stream()
+                .map(chunk -> store.find(chunk.objects().hex()).orElseThrow())
+                .toList();
+        chunks.subList(1, 3).forEach(chunk -> store.remove(chunk.objects().hex()));
+        FakeProgress second = new FakeProgress(2);
+
+        StepStats stats =
+                finder.process(chunks, Optional.of(shot::source), second).stats();
+
+        assertThat(stats.reused()).isEqualTo(3);
+        assertThat(stats.computed()).isEqualTo(9);
+        assertThat(second.reported).isSorted().contains(9, 12);
+        assertThat(chunks.stream()
+                        .map(chunk -> store.find(chunk.objects().hex()).orElseThrow()))
+                .isEqualTo(whole);
     }
 
     @Test

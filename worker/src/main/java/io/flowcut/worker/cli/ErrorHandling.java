@@ -19,8 +19,12 @@ final class ErrorHandling {
         this.terminal = terminal;
     }
 
-    /** Sets up logging, then runs the command. */
+    /** Gives the help that is asked for; or sets up logging, then runs the command. */
     public int execute(ParseResult parsed) {
+        Integer helped = CommandLine.executeHelpRequest(parsed);
+        if (helped != null) {
+            return helped;
+        }
         Logging.install(has(parsed, "--debug"));
         return new CommandLine.RunLast().execute(parsed);
     }

@@ -7,6 +7,7 @@ import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.tracking.RunTracking;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -62,7 +63,8 @@ public final class RootCommand extends BaseCommand {
     final Terminal terminal;
     final Map<String, String> environment;
     private final Pipeline pipeline;
-    private final RunTracking tracking;
+    /** Made when it is needed: it would start logging, for which {@code --help} need not wait. */
+    private @Nullable RunTracking tracking;
 
     @Option(
             names = "--debug",
@@ -74,7 +76,6 @@ public final class RootCommand extends BaseCommand {
         this.terminal = terminal;
         this.environment = Map.copyOf(environment);
         this.pipeline = pipeline;
-        tracking = new RunTracking(environment);
     }
 
     /**
@@ -109,12 +110,15 @@ public final class RootCommand extends BaseCommand {
         return pipeline;
     }
 
-    RunTracking tracking() {
+    synchronized RunTracking tracking() {
+        if (tracking == null) {
+            tracking = new RunTracking(environment);
+        }
         return tracking;
     }
 
     LabelReporter reporter() {
-        return new LabelReporter(terminal, tracking);
+        return new LabelReporter(terminal, tracking());
     }
 
     /** Versions of everything that labels depend on. */

@@ -43,6 +43,7 @@ final class JobObserver {
     private static final int MOST_ASKED = 50;
 
     private static final String LEG = "TrainLeg";
+    private static final String OBJECTS = "FindObjects";
 
     private final WorkflowClient client;
     private final String id;
@@ -129,17 +130,29 @@ final class JobObserver {
             if (!part.state().equals("done") && !part.state().equals("failed")) {
                 uses.add(part.gpu());
             }
-            return new InWork(video.videoId(), part.state(), part.stage(), part.frames(), part.totalFrames());
+            long frames = part.frames() + (part.stage().equals("objects") ? searched(video, part) : 0);
+            return new InWork(video.videoId(), part.state(), part.stage(), frames, part.totalFrames());
         } catch (WorkflowException | StatusRuntimeException e) {
             // It has not started yet, or has just ended.
             return new InWork(video.videoId(), "running", "", 0, 0);
         }
     }
 
+    /** What the search for objects adds to the frames that are done: it is half of what is left, and only its heartbeats tell of it. */
+    private long searched(RunningVideo video, Progress part) {
+        WorkflowExecutionDescription described =
+                client.newUntypedWorkflowStub(video.workflowId()).describe();
+        long frames = heartbeat(described, OBJECTS, Long.class).orElse(0L);
+        return frames * (part.totalFrames() - part.frames()) / Math.max(1, 2 * part.totalFrames());
+    }
+
     private JobStatus training() {
         TrainingProgress progress =
                 client.newWorkflowStub(TrainingWorkflow.class, id).training();
-        Optional<StepReport> last = liveReport().or(progress::report);
+        // Its workflow only knows of finished legs.
+        Optional<StepReport> last = heartbeat(execution, LEG, LegHeartbeat.class)
+                .flatMap(LegHeartbeat::report)
+                .or(progress::report);
         return status(
                 progress.progress().state(),
                 progress.progress().stage(),
@@ -157,21 +170,17 @@ final class JobObserver {
                         progress.runUrl().orElse("")));
     }
 
-    /** What the leg at work told with its last heartbeat; its workflow only knows of finished legs. */
-    private Optional<StepReport> liveReport() {
+    /** What an activity at work told with its last heartbeat. */
+    private <T> Optional<T> heartbeat(WorkflowExecutionDescription workflow, String name, Class<T> type) {
         DataConverter converter = client.getOptions().getDataConverter();
-        for (PendingActivityInfo activity : execution.getRawDescription().getPendingActivitiesList()) {
-            if (activity.getActivityType().getName().equals(LEG)
+        for (PendingActivityInfo activity : workflow.getRawDescription().getPendingActivitiesList()) {
+            if (activity.getActivityType().getName().equals(name)
                     && activity.getHeartbeatDetails().getPayloadsCount() > 0) {
                 try {
-                    return Optional.ofNullable(converter.fromPayloads(
-                                    0,
-                                    Optional.of(activity.getHeartbeatDetails()),
-                                    LegHeartbeat.class,
-                                    LegHeartbeat.class))
-                            .flatMap(LegHeartbeat::report);
+                    return Optional.ofNullable(
+                            converter.fromPayloads(0, Optional.of(activity.getHeartbeatDetails()), type, type));
                 } catch (DataConverterException e) {
-                    // A leg that has not finished a step yet only says that it lives.
+                    // One that has finished nothing yet may only say that it lives.
                     return Optional.empty();
                 }
             }

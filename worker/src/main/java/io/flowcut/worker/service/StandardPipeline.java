@@ -61,8 +61,6 @@ import org.slf4j.LoggerFactory;
  * may name networks for flow and features, or a trained model, in their place.
  */
 public class StandardPipeline implements Pipeline {
-    private static final Logger log = LoggerFactory.getLogger(StandardPipeline.class);
-
     /** Bytes of decoded pictures that steps share: 200 frames at 854x480, less in a small heap. */
     private static final long RECENT_FRAMES =
             Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
@@ -153,6 +151,8 @@ public class StandardPipeline implements Pipeline {
 
     /** Makes the estimators and extractors that requests ask for. Models are touched when the first request asks for one. */
     private static final class ModelSteps implements AutoCloseable {
+        private static final Logger log = LoggerFactory.getLogger(StandardPipeline.class);
+
         private final ModelsConfig config;
         private Optional<ModelRuntime> runtime = Optional.empty();
 

@@ -49,7 +49,7 @@ final class ChunkPass {
         this.steps = steps;
         this.activities = activities;
         this.status = status;
-        progress = new ChunkProgress(from, config.chunk(), cut, config.steps(), steps);
+        progress = new ChunkProgress(from, config, cut, steps);
         first = from.nextChunk();
         lookedUpTo = first;
     }

@@ -2,8 +2,8 @@ package io.flowcut.workflows.video;
 
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.config.ChunkConfig;
-import io.flowcut.workflows.config.ChunkSteps;
 import io.flowcut.workflows.config.ChunkSteps.Step;
+import io.flowcut.workflows.config.PipelineConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +15,9 @@ final class ChunkProgress {
     private final ChunkConfig cut;
     private final int stepsOfAChunk;
     private final int stepsOfThePass;
+    /** To find the objects of the whole video takes about as long as a step of all chunks; to find its shots alone does not. */
+    private final int stepsOfAFrame;
+
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
     private long stepsDone;
     private long stepFrames;
@@ -22,18 +25,20 @@ final class ChunkProgress {
     /**
      * @param from where the pass begins
      * @param cut how the video is cut for this pass; steps are counted by the chunks of the settings all the same
-     * @param steps all steps of a chunk
-     * @param pass those of this pass; all chunks have passed the ones before them
+     * @param pass the steps of this pass; all chunks have passed the ones before them
      */
-    ChunkProgress(VideoCheckpoint from, ChunkConfig config, ChunkConfig cut, ChunkSteps steps, List<Step> pass) {
+    ChunkProgress(VideoCheckpoint from, PipelineConfig pipeline, ChunkConfig cut, List<Step> pass) {
         info = from.info();
-        this.config = config;
+        config = pipeline.chunk();
         this.cut = cut;
-        stepsOfAChunk = steps.all().size();
+        stepsOfAChunk = pipeline.steps().all().size();
         stepsOfThePass = pass.size();
-        int earlier = steps.all().indexOf(pass.get(0));
+        int between = pipeline.objectsByNetwork() ? 0 : 1;
+        stepsOfAFrame = stepsOfAChunk + between;
+        int earlier = pipeline.steps().all().indexOf(pass.get(0));
         stepsDone = (long) earlier * chunks() + stepsOfThePass * chunksBefore(from.nextChunk());
-        stepFrames = (long) earlier * info.frames() + (long) stepsOfThePass * framesBefore(from.nextChunk());
+        stepFrames = (earlier == 0 ? 0L : earlier + between) * info.frames()
+                + (long) stepsOfThePass * framesBefore(from.nextChunk());
         from.stats().forEach(this::note);
     }
 
@@ -71,7 +76,7 @@ final class ChunkProgress {
 
     /** Frames that are done; one that has passed half of the steps counts a half. */
     double framesDone() {
-        return (double) stepFrames / stepsOfAChunk;
+        return (double) stepFrames / stepsOfAFrame;
     }
 
     /** What the steps did so far, those before this pass included. */

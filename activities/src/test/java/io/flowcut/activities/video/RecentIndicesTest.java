@@ -1,0 +1,34 @@
+package io.flowcut.activities.video;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.workflows.ArtifactRef;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class RecentIndicesTest {
+    private final MemoryStore store = new MemoryStore();
+
+    private ArtifactRef index(int frames) {
+        long[] timestamps = LongStream.range(0, frames).toArray();
+        return VideoIndex.writeJson(store, new VideoIndex.File(1, 1, 1, 30, timestamps, new int[] {0}, true, null));
+    }
+
+    @Test
+    void theIndexOfALongVideoIsReadOnce() {
+        ArtifactRef one = index(20_000);
+        ArtifactRef other = index(20_001);
+        VideoIndex read = RecentIndices.read(store, one);
+        store.drop(one);
+
+        assertThat(RecentIndices.read(store, other).frames()).isEqualTo(20_001);
+        assertThat(RecentIndices.read(store, one)).isSameAs(read);
+    }
+
+    @Test
+    void thatOfAShortOneIsNotKept() {
+        ArtifactRef index = index(100);
+        assertThat(RecentIndices.read(store, index)).isNotSameAs(RecentIndices.read(store, index));
+    }
+}

@@ -1,0 +1,112 @@
+package io.flowcut.worker.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.config.ConfigSchema;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.service.EmbeddedService;
+import io.flowcut.worker.service.Pipeline;
+import io.flowcut.worker.service.StandardPipeline;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.VideoActivities;
+import io.temporal.activity.Activity;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JobProgressTest {
+    private static final int FRAMES = 12;
+
+    @TempDir
+    Path folder;
+
+    private final List<Long> shown = new ArrayList<>();
+    private final Semaphore halfShown = new Semaphore(0);
+
+    @Test
+    void goesOnWhileTheObjectsOfAVideoAreLookedFor() {
+        Path clip = Outputs.clip(folder.resolve("clip"), FRAMES);
+        FlowCutConfig config = new ConfigLoader(new ConfigSchema(), Map.of())
+                .load(
+                        Optional.empty(),
+                        List.of("features.model=motion", "storage.scratch=" + folder.resolve("scratch")));
+
+        new Job(EmbeddedService::new, new HalfWay(), new Display(), new StopSignal())
+                .run(
+                        new LabelJob(List.of(clip.toString()), "t"),
+                        config,
+                        folder.resolve("out").toString());
+
+        // Flow is the first third, and objects are the second.
+        assertThat(shown).contains(FRAMES / 2L);
+    }
+
+    private final class Display implements Job.Listener {
+        @Override
+        public void progress(JobStatus status) {
+            shown.add(status.done());
+            if (status.stage().equals("objects") && status.done() == FRAMES / 2) {
+                halfShown.release();
+            }
+        }
+
+        @Override
+        public void opened(Path own) {}
+
+        @Override
+        public void note(String line) {}
+
+        @Override
+        public void ended() {}
+    }
+
+    /** The real steps, but the search for objects says that it is half done, and waits until that is shown. */
+    private final class HalfWay implements Pipeline {
+        @Override
+        public Steps open(Storage storage, FlowCutConfig config) {
+            Steps real = new StandardPipeline(Map.of()).open(storage, config);
+            return new Steps() {
+                @Override
+                public List<Object> activities() {
+                    return real.activities().stream()
+                            .map(one -> one instanceof VideoActivities video ? held(video) : one)
+                            .toList();
+                }
+
+                @Override
+                public String hostQueue() {
+                    return real.hostQueue();
+                }
+
+                @Override
+                public void check(PipelineConfig run) {}
+
+                @Override
+                public void close() {
+                    real.close();
+                }
+            };
+        }
+
+        private Object held(VideoActivities real) {
+            InvocationHandler holding = (proxy, method, arguments) -> {
+                if (method.getName().equals("findObjects")) {
+                    Activity.getExecutionContext().heartbeat(FRAMES / 2);
+                    halfShown.tryAcquire(10, TimeUnit.SECONDS);
+                }
+                return method.invoke(real, arguments);
+            };
+            return Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {VideoActivities.class}, holding);
+        }
+    }
+}
