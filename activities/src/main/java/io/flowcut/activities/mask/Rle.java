@@ -31,13 +31,15 @@ public final class Rle {
 
     private final int width;
     private final int height;
-    private final int[] runs;
+    /** The runs take less than half of their memory this way, and the matching holds all masks of a video. */
+    private final String compressed;
+
     private final long area;
 
     private Rle(int width, int height, int[] runs) {
         this.width = width;
         this.height = height;
-        this.runs = runs;
+        compressed = compress(runs);
         long inside = 0;
         for (int i = 1; i < runs.length; i += 2) {
             inside += runs[i];
@@ -101,12 +103,11 @@ public final class Rle {
      * @throws FlowCutException of type BadInput when the text is malformed or does not fit the size
      */
     public static Rle parse(int width, int height, String compressed) {
-        RunBuilder runs = new RunBuilder(Math.min(compressed.length(), 1 << 16));
-        read(compressed, pixels(width, height), runs);
-        return new Rle(width, height, runs.toArray());
+        return new Rle(width, height, read(compressed, pixels(width, height)));
     }
 
-    private static void read(String text, long pixels, RunBuilder runs) {
+    private static int[] read(String text, long pixels) {
+        RunBuilder runs = new RunBuilder(Math.min(text.length(), 1 << 16));
         long left = pixels;
         long previous = 0;
         long beforePrevious = 0;
@@ -139,6 +140,7 @@ public final class Rle {
             previous = value;
         }
         requireComplete(left);
+        return runs.toArray();
     }
 
     private static long checked(long count, long left) {
@@ -193,6 +195,10 @@ public final class Rle {
     /** The compressed counts, as {@link #parse} reads them. */
     @JsonProperty("counts")
     public String compressed() {
+        return compressed;
+    }
+
+    private static String compress(int[] runs) {
         StringBuilder text = new StringBuilder(2 * runs.length);
         for (int i = 0; i < runs.length; i++) {
             long value = i > 2 ? (long) runs[i] - runs[i - 2] : runs[i];
@@ -222,7 +228,7 @@ public final class Rle {
 
     /** The run lengths, outside first. */
     public int[] counts() {
-        return runs.clone();
+        return read(compressed, (long) width * height);
     }
 
     public BinaryMask decode() {
@@ -245,6 +251,7 @@ public final class Rle {
 
     /** Visits {@code y * width + x} of every pixel inside the mask, down the columns, columns from the left. */
     public void forEachPixel(IntConsumer visitor) {
+        int[] runs = counts();
         int position = runs[0];
         for (int i = 1; i < runs.length; i += 2) {
             int x = position / height;
@@ -292,6 +299,7 @@ public final class Rle {
         int top = height;
         int right = 0;
         int bottom = 0;
+        int[] runs = counts();
         int position = runs[0];
         for (int i = 1; i < runs.length; i += 2) {
             int last = position + runs[i] - 1;
@@ -344,8 +352,8 @@ public final class Rle {
     /** Number of pixels inside both of two masks of the same size. */
     public static long intersection(Rle first, Rle second) {
         requireSameSize(first, second);
-        int[] a = first.runs;
-        int[] b = second.runs;
+        int[] a = first.counts();
+        int[] b = second.counts();
         // Positions are ends of runs; the picture ends where either list does, as both end at the last pixel.
         int i = 0;
         int j = 0;
@@ -392,8 +400,8 @@ public final class Rle {
 
     private static Rle merge(Rle first, Rle second, boolean intersect) {
         requireSameSize(first, second);
-        int[] a = first.runs;
-        int[] b = second.runs;
+        int[] a = first.counts();
+        int[] b = second.counts();
         RunBuilder runs = new RunBuilder(a.length + b.length);
         int i = 0;
         int j = 0;
@@ -453,12 +461,15 @@ public final class Rle {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Rle rle && width == rle.width && height == rle.height && Arrays.equals(runs, rle.runs);
+        return other instanceof Rle rle
+                && width == rle.width
+                && height == rle.height
+                && compressed.equals(rle.compressed);
     }
 
     @Override
     public int hashCode() {
-        return 31 * (31 * width + height) + Arrays.hashCode(runs);
+        return 31 * (31 * width + height) + compressed.hashCode();
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.flowcut.activities.storage;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -19,6 +22,11 @@ import java.util.zip.GZIPOutputStream;
  */
 public final class JsonLines implements AutoCloseable {
     private static final String MEDIA_TYPE = "application/gzip";
+    /** Writes an object as it goes: the track of a long video is a line of a hundred megabytes. */
+    private static final ObjectWriter WRITER = Json.COMPACT
+            .writer()
+            .without(SerializationFeature.WRAP_EXCEPTIONS)
+            .withoutFeatures(JsonGenerator.Feature.AUTO_CLOSE_TARGET, JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM);
 
     private final ArtifactSink sink;
     private final OutputStream out;
@@ -42,7 +50,7 @@ public final class JsonLines implements AutoCloseable {
 
     public void write(Object object) {
         try {
-            out.write(Json.COMPACT.writeValueAsBytes(object));
+            WRITER.writeValue(out, object);
             out.write('\n');
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot be written as JSON: " + object, e);

@@ -14,10 +14,12 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TrackBuilderTest {
     private static List<Track> track(int frames, IntFunction<FrameMasks> masks, IntFunction<FlowPair> flow) {
@@ -219,19 +221,34 @@ class TrackBuilderTest {
     void holdsNeitherMasksNorFlowOfTheWholeVideo() throws Exception {
         int frames = 2000;
         assertThat((long) frames * LongVideoProcess.FRAME_BYTES).isGreaterThan(70L << 20);
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx24m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LongVideoProcess.class.getName(),
-                        Integer.toString(frames))
+        // It is away for three frames of every fifty.
+        assertThat(printed(24, LongVideoProcess.class, Integer.toString(frames)))
+                .isEqualTo(Integer.toString(frames / 50 * 47));
+    }
+
+    @Test
+    void aLongTrackIsStoredAndReadInLessMemoryThanItsRunsTakeAsNumbers(@TempDir Path folder) throws Exception {
+        int frames = 20_000;
+        assertThat((long) frames * LongTrackProcess.RUNS * Integer.BYTES).isGreaterThan(52L << 20);
+        assertThat(printed(48, LongTrackProcess.class, Integer.toString(frames), folder.toString()))
+                .isEqualTo(Integer.toString(frames));
+    }
+
+    /** What a program prints that runs in a heap of so many MiB. */
+    private static String printed(int heap, Class<?> program, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx" + heap + "m",
+                "-cp",
+                System.getProperty("java.class.path"),
+                program.getName()));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).isZero();
-        // It is away for three frames of every fifty.
-        assertThat(printed.trim()).isEqualTo(Integer.toString(frames / 50 * 47));
+        return printed.trim();
     }
 
     /** The upper half moves right, the lower half left. */
