@@ -139,9 +139,10 @@ public final class VideoActivitiesImpl implements VideoActivities {
         Function<IntConsumer, List<byte[]>> drawing = finished -> {
             List<Integer> shots = new ObjectFinder(store, runner, keys.shots()).shots();
             try (FrameSource source = videos.apply(video);
-                    ChunkedRecords masks = ChunkedRecords.from(frames.first(), store, chunks, keys::refined);
-                    VideoMotion motion =
-                            new VideoMotion(ChunkedRecords.from(frames.first(), store, chunks, keys::coarseFlow));
+                    ChunkedRecords masks =
+                            new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::refined);
+                    VideoMotion motion = new VideoMotion(
+                            new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::coarseFlow));
                     Outliner outliner =
                             methods.outliners().apply(stretch.config().outline())) {
                 return new OutlineStep(video, source, masks, motion).process(frames, shots, outliner, finished);

@@ -194,10 +194,6 @@ public final class VideoMatching {
     }
 
     private ChunkedRecords records(List<Chunk> chunks) {
-        return new ChunkedRecords(
-                0,
-                store,
-                chunks.stream().map(Chunk::frames).toList(),
-                chunks.stream().map(Chunk::key).toList());
+        return new ChunkedRecords(0, store, chunks, Chunk::frames, Chunk::key);
     }
 }

@@ -2,9 +2,9 @@ package io.flowcut.activities.objects;
 
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.objects.ObjectFinder.Chunk;
 import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.storage.RecordStore;
-import io.flowcut.workflows.video.FrameRange;
 import java.util.List;
 
 /** Flow and tokens of a video, frame by frame. */
@@ -13,21 +13,9 @@ final class VideoRecords implements AutoCloseable {
     private final ChunkedRecords tokens;
 
     /** @param first the frame that is read first */
-    VideoRecords(RecordStore store, List<ObjectFinder.Chunk> all, int first) {
-        List<ObjectFinder.Chunk> chunks =
-                all.stream().filter(chunk -> chunk.frames().end() > first).toList();
-        List<FrameRange> ranges =
-                chunks.stream().map(ObjectFinder.Chunk::frames).toList();
-        flows = new ChunkedRecords(
-                first,
-                store,
-                ranges,
-                chunks.stream().map(ObjectFinder.Chunk::coarseFlow).toList());
-        tokens = new ChunkedRecords(
-                first,
-                store,
-                ranges,
-                chunks.stream().map(ObjectFinder.Chunk::tokens).toList());
+    VideoRecords(RecordStore store, List<Chunk> chunks, int first) {
+        flows = new ChunkedRecords(first, store, chunks, Chunk::frames, Chunk::coarseFlow);
+        tokens = new ChunkedRecords(first, store, chunks, Chunk::frames, Chunk::tokens);
     }
 
     FlowPair flow() {

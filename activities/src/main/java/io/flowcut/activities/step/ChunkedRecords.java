@@ -18,21 +18,20 @@ public final class ChunkedRecords implements AutoCloseable {
     private int skipped;
 
     /**
-     * @param frame the one that is read first, of the first chunk
-     * @param chunks chunks in the order of the video, without holes
-     * @param keys for each chunk the key of the step's output
+     * @param first the frame that is read first
+     * @param chunks in the order of the video, without holes; those before that frame are not opened
+     * @param frames of a chunk
+     * @param key of the step's output for a chunk
      */
-    public ChunkedRecords(int frame, RecordStore store, List<FrameRange> chunks, List<StepKey> keys) {
+    public <C> ChunkedRecords(
+            int first, RecordStore store, List<C> chunks, Function<C, FrameRange> frames, Function<C, StepKey> key) {
+        List<C> wanted = chunks.stream()
+                .filter(chunk -> frames.apply(chunk).end() > first)
+                .toList();
         this.store = store;
-        this.chunks = chunks.iterator();
-        this.keys = keys.iterator();
-        skipped = frame - chunks.get(0).first();
-    }
-
-    /** The same, with the key that a function gives each chunk. */
-    public static ChunkedRecords from(
-            int frame, RecordStore store, List<FrameRange> chunks, Function<FrameRange, StepKey> key) {
-        return new ChunkedRecords(frame, store, chunks, chunks.stream().map(key).toList());
+        this.chunks = wanted.stream().map(frames).iterator();
+        keys = wanted.stream().map(key).iterator();
+        skipped = first - frames.apply(wanted.get(0)).first();
     }
 
     public byte[] next() {

@@ -455,7 +455,8 @@ class FrameRunnerTest {
                 .isEqualTo(13);
         assertThat(runner.runWhole(KEY, FRAMES, 100, step, store, ending).reused())
                 .isEqualTo(13);
-        try (ChunkedRecords records = ChunkedRecords.from(32, store, List.of(FRAMES, FRAMES), chunk -> KEY)) {
+        try (ChunkedRecords records =
+                new ChunkedRecords(32, store, List.of(FRAMES, FRAMES), chunk -> chunk, chunk -> KEY)) {
             assertThat(records.next()).containsExactly(32);
             assertThat(records.next()).containsExactly(20);
         }
