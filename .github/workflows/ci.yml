@@ -21,5 +21,5 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/flowcut
-          key: services-${{ hashFiles('.ci/run', '.ci/temporal/go.sum', 'activities/models/requirements.txt') }}
+          key: services-${{ hashFiles('.ci/run', '.ci/temporal/go.sum', 'tools/models/requirements.txt') }}
       - run: sudo --preserve-env=PATH,JAVA_HOME,HOME .ci/run

@@ -2,12 +2,12 @@ package io.flowcut.activities.features;
 
 import io.flowcut.activities.flow.FlowColourWheel;
 import io.flowcut.activities.flow.FlowField;
-import io.flowcut.activities.inference.BatchSize;
-import io.flowcut.activities.inference.ModelRuntime;
-import io.flowcut.activities.inference.PictureTensor;
-import io.flowcut.activities.layers.Tensor;
-import io.flowcut.activities.model.ModelCard;
-import io.flowcut.activities.model.PictureSize;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.BatchSize;
+import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.ImageSize;
+import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.objects.MovingTokens;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
@@ -45,7 +45,7 @@ public final class NetworkFeatures implements FeatureExtractor {
 
     private final ModelRuntime.Model model;
     private final TokenGrid grid;
-    private final PictureTensor pictures;
+    private final ImageTensor pictures;
     private final PlaneFilter filter = new PlaneFilter();
     private final ResidualMotion residualMotion = new ResidualMotion(filter);
     private Optional<BatchSize> batch = Optional.empty();
@@ -67,10 +67,10 @@ public final class NetworkFeatures implements FeatureExtractor {
     public NetworkFeatures(FeaturesConfig config, ModelRuntime.Model model, ModelCard.Input input) {
         this.model = model;
         try {
-            Optional<PictureSize> only = input.fixedSize();
+            Optional<ImageSize> only = input.fixedSize();
             String size = config.sizeIsAuto() && only.isPresent() ? only.get().toString() : config.effectiveSize();
             grid = TokenGrid.of(size, model.card().patch());
-            pictures = new PictureTensor(input);
+            pictures = new ImageTensor(input);
             only.ifPresent(fixed -> checkSize(config, fixed));
         } catch (RuntimeException e) {
             model.close();
@@ -78,7 +78,7 @@ public final class NetworkFeatures implements FeatureExtractor {
         }
     }
 
-    private void checkSize(FeaturesConfig config, PictureSize only) {
+    private void checkSize(FeaturesConfig config, ImageSize only) {
         int patch = model.card().patch();
         if (grid.fixedRows() * patch != only.height() || grid.fixedColumns() * patch != only.width()) {
             throw Settings.invalid(

@@ -1,11 +1,11 @@
 package io.flowcut.activities.flow;
 
-import io.flowcut.activities.inference.BatchSize;
-import io.flowcut.activities.inference.ModelRuntime;
-import io.flowcut.activities.inference.PictureTensor;
-import io.flowcut.activities.layers.Tensor;
-import io.flowcut.activities.model.ModelCard;
-import io.flowcut.activities.model.PictureSize;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.BatchSize;
+import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.ImageSize;
+import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -33,7 +33,7 @@ public final class NetworkFlow implements FlowEstimator {
 
     private final FlowConfig config;
     private final ModelRuntime.Model model;
-    private final PictureTensor pictures;
+    private final ImageTensor pictures;
     private Optional<BatchSize> batch = Optional.empty();
 
     /**
@@ -52,7 +52,7 @@ public final class NetworkFlow implements FlowEstimator {
     public NetworkFlow(FlowConfig config, ModelRuntime.Model model, ModelCard.Input input) {
         this.config = config;
         this.model = model;
-        pictures = new PictureTensor(input);
+        pictures = new ImageTensor(input);
     }
 
     @Override
@@ -66,12 +66,12 @@ public final class NetworkFlow implements FlowEstimator {
             return List.of();
         }
         RgbImage first = pairs.get(0).from();
-        PictureSize size = fieldSize(first.width(), first.height());
+        ImageSize size = fieldSize(first.width(), first.height());
         return batchSize(first.width(), first.height()).run(pairs, slice -> run(slice, size));
     }
 
-    private List<FlowField> run(List<PicturePair> pairs, PictureSize field) {
-        PictureSize size = model.card().input().fixedSize().orElse(field);
+    private List<FlowField> run(List<PicturePair> pairs, ImageSize field) {
+        ImageSize size = model.card().input().fixedSize().orElse(field);
         List<RgbImage> from = new ArrayList<>(pairs.size());
         List<RgbImage> to = new ArrayList<>(pairs.size());
         for (PicturePair pair : pairs) {
@@ -98,7 +98,7 @@ public final class NetworkFlow implements FlowEstimator {
     }
 
     /** The field of one pair without the padding, resampled where the model worked at another size. */
-    private static FlowField field(Tensor output, int pair, PictureSize size, PictureSize field) {
+    private static FlowField field(Tensor output, int pair, ImageSize size, ImageSize field) {
         int rows = output.length(2);
         int columns = output.length(3);
         float[] values = output.values();
@@ -117,9 +117,9 @@ public final class NetworkFlow implements FlowEstimator {
         return new FlowField(field.width(), field.height(), vectors);
     }
 
-    private PictureSize fieldSize(int width, int height) {
+    private ImageSize fieldSize(int width, int height) {
         double scale = Math.min(1, config.maxSide() / (double) Math.max(width, height));
-        return new PictureSize(
+        return new ImageSize(
                 Math.max(1, (int) Math.round(height * scale)), Math.max(1, (int) Math.round(width * scale)));
     }
 
@@ -131,7 +131,7 @@ public final class NetworkFlow implements FlowEstimator {
     /** The same for all pictures, since those of a video have one size. */
     private BatchSize batchSize(int width, int height) {
         if (batch.isEmpty()) {
-            PictureSize size = fieldSize(width, height);
+            ImageSize size = fieldSize(width, height);
             long pixels = (long) size.width() * size.height();
             long cells = pixels / (CELL * CELL);
             // The volume and its three halvings, each a quarter of the one before.

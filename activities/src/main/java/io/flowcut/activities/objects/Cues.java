@@ -79,7 +79,7 @@ final class Cues {
         return speeds;
     }
 
-    /** The planes of a frame, with numbers from -1 to 1. {@code activities/models/fusion.py} names them in this order. */
+    /** The planes of a frame, with numbers from -1 to 1. {@code tools/models/fusion.py} names them in this order. */
     List<float[]> of(int frame, PlaneFilter filter) {
         Evidence evidence = shot.opinion().evidence().get(frame);
         List<float[]> planes = new ArrayList<>();

@@ -82,7 +82,7 @@ final class VisionTransformer {
         }
     }
 
-    /** @param weights little endian, as {@code activities/models/train_objectness.py} writes them */
+    /** @param weights little endian, as {@code tools/models/train_objectness.py} writes them */
     VisionTransformer(ByteBuffer weights) {
         // Pictures are looked at side by side. The setting holds for the process.
         openblas_nolapack.blas_set_num_threads(1);

@@ -4,7 +4,7 @@ import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.pretrained.sam.Proposal;
+import io.flowcut.activities.models.sam2.Proposal;
 
 /** What SAM drew of an object in one frame. Not thread-safe. */
 final class Drawn {

@@ -1,8 +1,8 @@
 package io.flowcut.activities.outline;
 
 import io.flowcut.activities.flow.FlowEstimator;
-import io.flowcut.activities.inference.ModelRuntime;
 import io.flowcut.activities.mask.FrameMask;
+import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 

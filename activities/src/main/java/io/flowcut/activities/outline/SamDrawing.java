@@ -1,14 +1,14 @@
 package io.flowcut.activities.outline;
 
-import io.flowcut.activities.inference.ModelRuntime;
-import io.flowcut.activities.inference.PictureTensor;
-import io.flowcut.activities.layers.Tensor;
 import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.pretrained.sam.Memory;
-import io.flowcut.activities.pretrained.sam.Picture;
-import io.flowcut.activities.pretrained.sam.Prompt;
-import io.flowcut.activities.pretrained.sam.Proposal;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.sam2.ImageEmbedding;
+import io.flowcut.activities.models.sam2.Memory;
+import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
 import java.util.ArrayList;
@@ -31,9 +31,9 @@ final class SamDrawing implements Drawing, AutoCloseable {
     private final ModelRuntime.Model model;
     private final List<RgbImage> frames;
     private final Runnable alive;
-    private final PictureTensor tensors;
+    private final ImageTensor tensors;
     private final PlaneFilter filter = new PlaneFilter();
-    private final Map<View, Picture> seen = new LinkedHashMap<>(KEPT, 0.75f, true);
+    private final Map<View, ImageEmbedding> seen = new LinkedHashMap<>(KEPT, 0.75f, true);
     private final Map<Drawn, Memory> memories = new WeakHashMap<>();
 
     /**
@@ -44,14 +44,14 @@ final class SamDrawing implements Drawing, AutoCloseable {
         this.model = model;
         this.frames = frames;
         this.alive = alive;
-        tensors = new PictureTensor(model.card().input());
+        tensors = new ImageTensor(model.card().input());
     }
 
     @Override
     public Optional<Drawn> ask(View view, Rle mask) {
         alive.run();
         Hints hints = new Hints(Rle.encode(mask.decode().cut(view.box())).resized(Hints.SIDE, Hints.SIDE));
-        Picture picture = see(view);
+        ImageEmbedding picture = see(view);
         List<Proposal> proposals = new ArrayList<>();
         for (Prompt prompt : hints.prompts(filter)) {
             proposals.addAll(model.draw(sam -> sam.propose(picture, prompt)));
@@ -67,7 +67,7 @@ final class SamDrawing implements Drawing, AutoCloseable {
                 .filter(one -> !one.equals(seed))
                 .map(this::memory)
                 .toList();
-        Picture picture = see(view);
+        ImageEmbedding picture = see(view);
         List<Proposal> proposals = model.draw(sam -> sam.follow(picture, shown, others));
         return drawn(view, Collections.max(proposals, Comparator.comparingDouble(Proposal::score)));
     }
@@ -78,13 +78,13 @@ final class SamDrawing implements Drawing, AutoCloseable {
 
     private Memory memory(Drawn drawn) {
         return memories.computeIfAbsent(drawn, key -> {
-            Picture picture = see(drawn.view());
+            ImageEmbedding picture = see(drawn.view());
             return model.draw(sam -> sam.remember(picture, drawn.proposal()));
         });
     }
 
-    private Picture see(View view) {
-        Picture picture = seen.computeIfAbsent(view, key -> {
+    private ImageEmbedding see(View view) {
+        ImageEmbedding picture = seen.computeIfAbsent(view, key -> {
             RgbImage frame = frames.get(view.frame());
             Box box = view.box();
             RgbImage part = new RgbImage(box.width(), box.height(), box.cut(frame.pixels(), frame.width(), 3));

@@ -1,9 +1,9 @@
 package io.flowcut.activities.prediction;
 
-import io.flowcut.activities.network.ClipPictures;
-import io.flowcut.activities.network.ClipPrediction;
-import io.flowcut.activities.network.ModelDescription;
-import io.flowcut.activities.network.VideoMaskModel;
+import io.flowcut.activities.models.mask2former.ClipFrames;
+import io.flowcut.activities.models.mask2former.ClipPrediction;
+import io.flowcut.activities.models.mask2former.ModelDescription;
+import io.flowcut.activities.models.mask2former.VideoMaskModel;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
@@ -163,7 +163,7 @@ public final class LoadedModels implements AutoCloseable {
         }
 
         /** Predicts clips of one length; threads wait for one another. */
-        public synchronized List<ClipPrediction> predict(List<ClipPictures> clips) {
+        public synchronized List<ClipPrediction> predict(List<ClipFrames> clips) {
             return model.predict(clips);
         }
     }

@@ -1,6 +1,6 @@
 package io.flowcut.activities.prediction;
 
-import io.flowcut.activities.network.ClipPrediction;
+import io.flowcut.activities.models.mask2former.ClipPrediction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

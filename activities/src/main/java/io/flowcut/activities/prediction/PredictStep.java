@@ -4,10 +4,10 @@ import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.CoarseMask;
 import io.flowcut.activities.mask.CoarseMasks;
 import io.flowcut.activities.mask.CoarseMasksCodec;
-import io.flowcut.activities.network.ClipPictures;
-import io.flowcut.activities.network.ClipPrediction;
-import io.flowcut.activities.network.Looks;
-import io.flowcut.activities.network.Resampler;
+import io.flowcut.activities.models.mask2former.ClipFrames;
+import io.flowcut.activities.models.mask2former.ClipPrediction;
+import io.flowcut.activities.models.mask2former.PropagatedFeatures;
+import io.flowcut.activities.models.mask2former.Resampler;
 import io.flowcut.activities.objects.LookNetwork;
 import io.flowcut.activities.objects.LookNetwork.Look;
 import io.flowcut.activities.prediction.LoadedModels.SharedModel;
@@ -42,7 +42,7 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
     private final ObjectFilter filter;
     private final LookNetwork network = new LookNetwork();
     private final Map<Integer, RgbImage> held = new HashMap<>();
-    private final Looks looks = new Looks();
+    private final PropagatedFeatures looks = new PropagatedFeatures();
     private final Map<Integer, Look> seen = new HashMap<>();
 
     /**
@@ -50,7 +50,7 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
      *
      * @param frame its place in the clip
      */
-    public record Clip(int frame, ClipPictures pictures) {}
+    public record Clip(int frame, ClipFrames pictures) {}
 
     /** @param source closed with this */
     public PredictStep(VideoInfo video, PredictionConfig config, FrameSource source, SharedModel model) {
@@ -80,23 +80,23 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
     @Override
     public Clip read(int frame) {
         int first = Math.max(0, frame - frames + 1);
-        held.keySet().removeIf(index -> index < Looks.frame(first));
-        seen.keySet().removeIf(index -> index < Looks.frame(first));
+        held.keySet().removeIf(index -> index < PropagatedFeatures.frame(first));
+        seen.keySet().removeIf(index -> index < PropagatedFeatures.frame(first));
         ByteArrayOutputStream look = new ByteArrayOutputStream();
         ByteArrayOutputStream rgb = new ByteArrayOutputStream();
         for (int t = first; t < first + frames; t++) {
             if (model.asksForLook()) {
-                look.writeBytes(Looks.scaled(look(t), model.width(), model.height()));
+                look.writeBytes(PropagatedFeatures.scaled(look(t), model.width(), model.height()));
             }
             rgb.writeBytes(picture(t).pixels());
         }
-        return new Clip(frame - first, new ClipPictures(rgb.toByteArray(), look.toByteArray()));
+        return new Clip(frame - first, new ClipFrames(rgb.toByteArray(), look.toByteArray()));
     }
 
     private Look look(int frame) {
         Look look = seen.get(frame);
         if (look == null) {
-            int first = Looks.frame(frame);
+            int first = PropagatedFeatures.frame(frame);
             look = frame == first
                     ? network.look(source.read(frame))
                     : looks.moved(look(first), picture(first), picture(frame));

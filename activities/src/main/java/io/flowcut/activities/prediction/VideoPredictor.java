@@ -13,7 +13,7 @@ import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackBuilder;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
-import io.flowcut.activities.network.ClipPictures;
+import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.prediction.LoadedModels.SharedModel;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.config.CrfConfig;
@@ -71,7 +71,7 @@ public final class VideoPredictor {
      *
      * @param minScore score that an object must reach
      */
-    public static List<Track> ofClip(SharedModel model, ClipPictures clip, int width, int height, double minScore) {
+    public static List<Track> ofClip(SharedModel model, ClipFrames clip, int width, int height, double minScore) {
         int frames = clip.rgb().length / (3 * model.width() * model.height());
         List<Track> tracks = new ArrayList<>();
         for (ClipObject object :

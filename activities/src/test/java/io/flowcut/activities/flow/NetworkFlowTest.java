@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import ai.djl.Device;
-import io.flowcut.activities.inference.Engines;
-import io.flowcut.activities.inference.ModelRuntime;
-import io.flowcut.activities.inference.Network;
-import io.flowcut.activities.layers.Tensor;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.TinyModels;
 import io.flowcut.activities.video.RgbImage;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Writes the {@link Cues} of clips for {@code activities/models/train_fusion.py}, so that the network learns from what the program will
+ * Writes the {@link Cues} of clips for {@code tools/models/train_fusion.py}, so that the network learns from what the program will
  * show it. A file has the numbers of frames, planes, rows and columns, then a byte for each value, 127 for 1.
  */
 public final class CuesWriter {

@@ -2,7 +2,7 @@ package io.flowcut.activities.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.model.NpyArray;
+import io.flowcut.activities.models.store.NpyArray;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.PlaneFilter;

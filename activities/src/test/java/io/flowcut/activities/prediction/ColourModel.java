@@ -1,8 +1,8 @@
 package io.flowcut.activities.prediction;
 
-import io.flowcut.activities.network.ClipPictures;
-import io.flowcut.activities.network.ClipPrediction;
-import io.flowcut.activities.network.VideoMaskModel;
+import io.flowcut.activities.models.mask2former.ClipFrames;
+import io.flowcut.activities.models.mask2former.ClipPrediction;
+import io.flowcut.activities.models.mask2former.VideoMaskModel;
 import java.util.List;
 
 /**
@@ -55,7 +55,7 @@ public final class ColourModel implements VideoMaskModel {
     }
 
     @Override
-    public List<ClipPrediction> predict(List<ClipPictures> batch) {
+    public List<ClipPrediction> predict(List<ClipFrames> batch) {
         largestBatch = Math.max(largestBatch, batch.size());
         return batch.stream().map(clip -> predict(clip.rgb())).toList();
     }

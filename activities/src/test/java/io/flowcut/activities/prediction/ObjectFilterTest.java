@@ -2,7 +2,7 @@ package io.flowcut.activities.prediction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.network.ClipPrediction;
+import io.flowcut.activities.models.mask2former.ClipPrediction;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * Runs the scripts of activities/models with Python and torch ({@code TORCH_PYTHON}, else the one that .ci/run installs),
+ * Runs the scripts of tools/models with Python and torch ({@code TORCH_PYTHON}, else the one that .ci/run installs),
  * and keeps what they write by the scripts' digest in ~/.cache/flowcut/models-test. Tests that need them are skipped
  * where torch is missing, and fail with {@code FLOWCUT_REQUIRE_SERVICES=1}.
  */
@@ -116,8 +116,7 @@ public final class ExportedModels {
 
     /** Surefire runs in the module's folder, of whichever module. */
     private static Path scripts() {
-        Path beside = Path.of("models");
-        return Files.isDirectory(beside) ? beside : Path.of("..", "activities", "models");
+        return Path.of("..", "tools", "models");
     }
 
     private static String digest(Path scripts) throws IOException {

@@ -1,6 +1,6 @@
 package io.flowcut.activities.testing;
 
-import io.flowcut.activities.network.ClipPictures;
+import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.training.input.ClipSource;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
@@ -64,7 +64,7 @@ public final class FakeTraining implements TrainingBackend {
             public TrainingClip clip(long position) {
                 byte[] rgb = new byte[3 * height * width];
                 rgb[0] = (byte) (position * 31 + config.loop().seed());
-                return new TrainingClip(1, height, width, new ClipPictures(rgb, new byte[0]), 0, new byte[0]);
+                return new TrainingClip(1, height, width, new ClipFrames(rgb, new byte[0]), 0, new byte[0]);
             }
 
             @Override

@@ -1,8 +1,8 @@
 package io.flowcut.activities.testing;
 
-import io.flowcut.activities.model.ModelCache;
-import io.flowcut.activities.model.ModelCard;
-import io.flowcut.activities.model.ModelFolder;
+import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.storage.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;

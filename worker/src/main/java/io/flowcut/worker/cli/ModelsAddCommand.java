@@ -1,12 +1,12 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.hub.HubOptions;
-import io.flowcut.activities.hub.HuggingFaceHub;
-import io.flowcut.activities.model.ModelCard;
-import io.flowcut.activities.model.PictureSize;
-import io.flowcut.activities.modelcache.HubModels;
-import io.flowcut.activities.modelcache.ModelAdder;
-import io.flowcut.activities.modelcache.ModelAdder.Added;
+import io.flowcut.activities.models.hub.HubOptions;
+import io.flowcut.activities.models.hub.HuggingFaceHub;
+import io.flowcut.activities.models.store.ImageSize;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.install.HubModels;
+import io.flowcut.activities.models.store.install.ModelAdder;
+import io.flowcut.activities.models.store.install.ModelAdder.Added;
 import io.flowcut.activities.storage.AnyFiles;
 import io.flowcut.worker.config.FlowCutConfig;
 import java.io.PrintWriter;
@@ -111,7 +111,7 @@ final class ModelsAddCommand extends BaseCommand {
                 about.precision().word(),
                 about.sha256().orElse("unknown"));
         ModelsCommand.print(out, about.name(), added.comparisons(), added.finding());
-        Optional<PictureSize> fixed = about.input().fixedSize();
+        Optional<ImageSize> fixed = about.input().fixedSize();
         fixed.ifPresent(size -> out.printf(
                 "%s: its graph has a fixed input size: it takes pictures of %s alone%s%n",
                 about.name(), size, about.patch() > 0 ? " (--set features.size=" + size + ")" : ""));

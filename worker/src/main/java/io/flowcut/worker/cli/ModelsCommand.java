@@ -1,11 +1,11 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.model.ModelCache;
-import io.flowcut.activities.model.ModelCard;
-import io.flowcut.activities.model.ModelFolder;
-import io.flowcut.activities.modelcache.ModelTrial;
-import io.flowcut.activities.modelcache.ModelTrial.Comparison;
-import io.flowcut.activities.modelcache.ModelTrial.Finding;
+import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.install.ModelTrial;
+import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
+import io.flowcut.activities.models.store.install.ModelTrial.Finding;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;

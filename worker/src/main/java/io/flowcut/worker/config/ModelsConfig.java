@@ -1,7 +1,7 @@
 package io.flowcut.worker.config;
 
-import io.flowcut.activities.inference.ComputeDevice;
-import io.flowcut.activities.model.ModelCache;
+import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.flowcut.worker.service;
 
 import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.inference.ComputeDevice;
-import io.flowcut.activities.inference.Engines;
-import io.flowcut.activities.network.DjlVideoMaskModel;
+import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
+import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.prediction.LoadedModels;
 import io.flowcut.activities.prediction.LoadedModels.SharedModel;
 import io.flowcut.activities.storage.Storage;

@@ -2,9 +2,9 @@ package io.flowcut.worker.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.hub.HubOptions;
-import io.flowcut.activities.hub.HuggingFaceHub;
-import io.flowcut.activities.hub.Progress;
+import io.flowcut.activities.models.hub.HubOptions;
+import io.flowcut.activities.models.hub.HuggingFaceHub;
+import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.storage.Json;
 import java.io.IOException;
 import java.nio.file.Path;

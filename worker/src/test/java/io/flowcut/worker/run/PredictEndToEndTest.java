@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.network.VideoMaskModel;
+import io.flowcut.activities.models.mask2former.VideoMaskModel;
 import io.flowcut.activities.prediction.ColourModel;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.FileTree;

@@ -3,9 +3,9 @@ package io.flowcut.activities.training.input;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.network.ClipPictures;
-import io.flowcut.activities.network.Resampler;
-import io.flowcut.activities.network.Resampler.AxisTaps;
+import io.flowcut.activities.models.mask2former.ClipFrames;
+import io.flowcut.activities.models.mask2former.Resampler;
+import io.flowcut.activities.models.mask2former.Resampler.AxisTaps;
 import io.flowcut.activities.objects.LookNetwork.Look;
 import io.flowcut.activities.random.SeededRandom;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
@@ -75,13 +75,13 @@ final class ClipCanvas {
     }
 
     private void placeLooks(List<Look> looks, ClipPlacement placement) {
-        int cells = height / ClipPictures.CELL * (width / ClipPictures.CELL);
+        int cells = height / ClipFrames.CELL * (width / ClipFrames.CELL);
         look = new byte[looks.size() * cells * Look.CHANNELS];
         for (int t = 0; t < looks.size(); t++) {
             Look one = looks.get(t);
             new Resampler(
-                            placement.across(one.columns(), width / ClipPictures.CELL),
-                            placement.down(one.rows(), height / ClipPictures.CELL),
+                            placement.across(one.columns(), width / ClipFrames.CELL),
+                            placement.down(one.rows(), height / ClipFrames.CELL),
                             one.columns(),
                             Look.CHANNELS)
                     .process(one.values(), look, t * cells * Look.CHANNELS, GREY);
@@ -112,7 +112,7 @@ final class ClipCanvas {
 
     /** The pixel in the middle of a cell, both counted through all frames. */
     private int middle(int cell) {
-        int side = ClipPictures.CELL;
+        int side = ClipFrames.CELL;
         int row = cell / (width / side);
         return (row * side + side / 2) * width + cell % (width / side) * side + side / 2;
     }
@@ -162,7 +162,7 @@ final class ClipCanvas {
                 masks[(number - 1) * labels.length + i] = 1;
             }
         }
-        return new TrainingClip(frames, height, width, new ClipPictures(rgb, look), count, masks);
+        return new TrainingClip(frames, height, width, new ClipFrames(rgb, look), count, masks);
     }
 
     /**

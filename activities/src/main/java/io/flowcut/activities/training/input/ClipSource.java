@@ -1,6 +1,6 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.network.ClipPictures;
+import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Objects;
 
@@ -32,7 +32,7 @@ public interface ClipSource extends AutoCloseable {
      * @param masks (K, T, H, W): 1 where the object is seen, else 0; objects do not overlap, and each is seen in one frame at
      *     least
      */
-    record TrainingClip(int frames, int height, int width, ClipPictures pictures, int instances, byte[] masks) {
+    record TrainingClip(int frames, int height, int width, ClipFrames pictures, int instances, byte[] masks) {
         public TrainingClip {
             long pixels = (long) frames * height * width;
             if (frames < 1 || height < 1 || width < 1 || pictures.rgb().length != 3 * pixels) {

@@ -1,8 +1,8 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.network.ClipPictures;
-import io.flowcut.activities.network.Looks;
-import io.flowcut.activities.network.Resampler;
+import io.flowcut.activities.models.mask2former.ClipFrames;
+import io.flowcut.activities.models.mask2former.PropagatedFeatures;
+import io.flowcut.activities.models.mask2former.Resampler;
 import io.flowcut.activities.objects.LookNetwork.Look;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
@@ -24,7 +24,7 @@ public final class DatasetFrames implements AutoCloseable {
     private static final int OPEN_VIDEOS = 8;
 
     private final LookStore seen;
-    private final Looks looks = new Looks();
+    private final PropagatedFeatures looks = new PropagatedFeatures();
     private final LabelledVideos videos;
     private final int width;
     private final int height;
@@ -83,7 +83,7 @@ public final class DatasetFrames implements AutoCloseable {
 
     /** What a frame shows. */
     Look look(DatasetVideo video, int frame) {
-        int first = Looks.frame(frame);
+        int first = PropagatedFeatures.frame(frame);
         Look look = seen.read(video, first, () -> source(video));
         return frame == first ? look : looks.moved(look, picture(video, first), picture(video, frame));
     }
@@ -97,7 +97,7 @@ public final class DatasetFrames implements AutoCloseable {
      *
      * @param look whether the model asks for a look
      */
-    public ClipPictures read(LabelledSegment segment, boolean look) {
+    public ClipFrames read(LabelledSegment segment, boolean look) {
         DatasetVideo video = segment.video();
         List<Integer> indices = segment.segment().frames();
         int size = 3 * height * width;
@@ -110,13 +110,13 @@ public final class DatasetFrames implements AutoCloseable {
             }
             System.arraycopy(frame, 0, clip, t * size, size);
         }
-        return new ClipPictures(clip, look ? looks(video, indices) : new byte[0]);
+        return new ClipFrames(clip, look ? looks(video, indices) : new byte[0]);
     }
 
     private byte[] looks(DatasetVideo video, List<Integer> indices) {
         ByteArrayOutputStream values = new ByteArrayOutputStream();
         for (int index : indices) {
-            values.writeBytes(Looks.scaled(look(video, index), width, height));
+            values.writeBytes(PropagatedFeatures.scaled(look(video, index), width, height));
         }
         return values.toByteArray();
     }

@@ -1,6 +1,6 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.network.Looks;
+import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.objects.LookNetwork;
 import io.flowcut.activities.objects.LookNetwork.Look;
 import io.flowcut.activities.storage.Scratch;
@@ -33,7 +33,7 @@ final class LookStore {
     /**
      * A look. When it is not known yet, those that follow are found with it, one on each processor.
      *
-     * @param first a frame that is {@linkplain Looks#frame looked at}
+     * @param first a frame that is {@linkplain PropagatedFeatures#frame looked at}
      */
     Look read(DatasetVideo video, int first, Supplier<FrameSource> frames) {
         Optional<InputStream> known = scratch.open(key(video, first));
@@ -45,12 +45,12 @@ final class LookStore {
             }
         }
         List<RgbImage> pictures = new ArrayList<>();
-        for (int t = first; t < video.frames() && pictures.size() < PROCESSORS; t += Looks.EVERY) {
+        for (int t = first; t < video.frames() && pictures.size() < PROCESSORS; t += PropagatedFeatures.EVERY) {
             pictures.add(frames.get().read(t));
         }
         List<Look> looks = pictures.parallelStream().map(network::look).toList();
         for (int i = 0; i < looks.size(); i++) {
-            write(key(video, first + i * Looks.EVERY), looks.get(i));
+            write(key(video, first + i * PropagatedFeatures.EVERY), looks.get(i));
         }
         return looks.get(0);
     }

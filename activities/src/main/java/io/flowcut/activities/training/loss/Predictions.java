@@ -4,7 +4,7 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDArrays;
 import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.types.Shape;
-import io.flowcut.activities.network.VideoMaskNetwork.NetworkOutput;
+import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
 
 /**
  * The predictions of all layers side by side.

@@ -7,7 +7,7 @@ import ai.djl.ndarray.NDManager;
 import ai.djl.nn.Parameter;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.jni.JniUtils;
-import io.flowcut.activities.layers.Pass;
+import io.flowcut.activities.models.layers.Pass;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

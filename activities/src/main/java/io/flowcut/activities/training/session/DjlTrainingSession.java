@@ -6,17 +6,17 @@ import ai.djl.ndarray.types.DataType;
 import ai.djl.nn.Parameter;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.jni.JniUtils;
-import io.flowcut.activities.inference.ComputeDevice;
-import io.flowcut.activities.inference.Engines;
-import io.flowcut.activities.inference.Network;
-import io.flowcut.activities.layers.EngineArrays;
-import io.flowcut.activities.layers.Pass;
-import io.flowcut.activities.layers.WeightsFile;
-import io.flowcut.activities.network.ClipInput;
-import io.flowcut.activities.network.ClipPictures;
-import io.flowcut.activities.network.ModelDescription;
-import io.flowcut.activities.network.VideoMaskNetwork;
-import io.flowcut.activities.network.VideoMaskNetwork.NetworkOutput;
+import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.mask2former.ClipFrames;
+import io.flowcut.activities.models.mask2former.ClipInput;
+import io.flowcut.activities.models.mask2former.ModelDescription;
+import io.flowcut.activities.models.mask2former.VideoMaskNetwork;
+import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
+import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.training.input.ClipSource;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
@@ -244,7 +244,7 @@ public final class DjlTrainingSession implements TrainingSession {
         for (int i = 0; i < loop.batch(); i++) {
             batch.add(clips.clip(position + i));
         }
-        List<ClipPictures> pictures = batch.stream().map(TrainingClip::pictures).toList();
+        List<ClipFrames> pictures = batch.stream().map(TrainingClip::pictures).toList();
         return new Batch(batch, input.values(pictures, batch.get(0).frames()));
     }
 

@@ -42,7 +42,7 @@ public interface TrainingSession extends AutoCloseable {
     void restore(Path folder);
 
     /**
-     * Writes the model as {@link io.flowcut.activities.network.VideoMaskModel} loads it: model.json (sizes, input,
+     * Writes the model as {@link io.flowcut.activities.models.mask2former.VideoMaskModel} loads it: model.json (sizes, input,
      * preprocessing) and model.safetensors (the weights).
      *
      * @param folder a folder, made when missing; files of the same names in it are replaced

@@ -3,7 +3,7 @@ package io.flowcut.activities.training.tracking;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.flowcut.activities.network.ModelDescription;
+import io.flowcut.activities.models.mask2former.ModelDescription;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
 import io.flowcut.workflows.config.NetworkConfig;

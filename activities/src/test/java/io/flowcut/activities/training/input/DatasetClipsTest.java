@@ -3,7 +3,7 @@ package io.flowcut.activities.training.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.network.ClipPictures;
+import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.objects.LookNetwork.Look;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
@@ -121,13 +121,13 @@ class DatasetClipsTest {
         Map<String, Object> network = Map.of("height", 96, "width", 160, "look", true);
         Map<String, Object> loop = Map.of("seed", 3, "batch", 1);
         AugmentationConfig mirrored = new AugmentationConfig(1, 1, 1, 0, 0);
-        int row = 160 / ClipPictures.CELL;
+        int row = 160 / ClipFrames.CELL;
         try (DatasetClips plain = DatasetClips.open(boxes.uri(), Configs.training(network, loop, NONE), storage);
                 DatasetClips turned =
                         DatasetClips.open(boxes.uri(), Configs.training(network, loop, mirrored), storage)) {
             byte[] look = plain.clip(0).pictures().look();
             byte[] mirror = turned.clip(0).pictures().look();
-            assertThat(look).hasSize(2 * (96 / ClipPictures.CELL) * row * Look.CHANNELS);
+            assertThat(look).hasSize(2 * (96 / ClipFrames.CELL) * row * Look.CHANNELS);
             byte[] back = new byte[mirror.length];
             for (int cell = 0; cell < mirror.length / Look.CHANNELS; cell++) {
                 int from = cell / row * row + row - 1 - cell % row;

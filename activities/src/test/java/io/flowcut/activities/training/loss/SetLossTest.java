@@ -6,7 +6,7 @@ import ai.djl.Device;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.Shape;
-import io.flowcut.activities.inference.Engines;
+import io.flowcut.activities.models.runtime.Engines;
 import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.network.VideoMaskModel;
+import io.flowcut.activities.models.mask2former.VideoMaskModel;
 import io.flowcut.activities.prediction.ColourModel;
 import io.flowcut.activities.prediction.LoadedModels;
 import io.flowcut.activities.prediction.LoadedModels.SharedModel;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.flowcut.activities.inference.ComputeDevice;
-import io.flowcut.activities.inference.Engines;
-import io.flowcut.activities.layers.Tensor;
-import io.flowcut.activities.layers.WeightsFile;
-import io.flowcut.activities.network.ClipPictures;
-import io.flowcut.activities.network.ClipPrediction;
-import io.flowcut.activities.network.DjlVideoMaskModel;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.mask2former.ClipFrames;
+import io.flowcut.activities.models.mask2former.ClipPrediction;
+import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
+import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.training.input.ClipSource;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
@@ -168,8 +168,8 @@ class DjlTrainingSessionTest {
         }
     }
 
-    private static ClipPictures clip(byte[] rgb) {
-        return new ClipPictures(rgb, new byte[0]);
+    private static ClipFrames clip(byte[] rgb) {
+        return new ClipFrames(rgb, new byte[0]);
     }
 
     @Test

@@ -2,10 +2,10 @@ package io.flowcut.activities.training.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.inference.ComputeDevice;
-import io.flowcut.activities.inference.Engines;
-import io.flowcut.activities.network.ClipPrediction;
-import io.flowcut.activities.network.DjlVideoMaskModel;
+import io.flowcut.activities.models.mask2former.ClipPrediction;
+import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
+import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.training.input.ClipSource;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
 import io.flowcut.workflows.config.TrainingConfig;

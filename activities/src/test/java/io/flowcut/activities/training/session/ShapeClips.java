@@ -1,6 +1,6 @@
 package io.flowcut.activities.training.session;
 
-import io.flowcut.activities.network.ClipPictures;
+import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.training.input.ClipSource;
 import java.util.SplittableRandom;
 
@@ -40,7 +40,7 @@ public final class ShapeClips implements ClipSource {
         for (int k = 0; k < OBJECTS; k++) {
             draw(random, k, rgb, masks);
         }
-        return new TrainingClip(FRAMES, height, width, new ClipPictures(rgb, new byte[0]), OBJECTS, masks);
+        return new TrainingClip(FRAMES, height, width, new ClipFrames(rgb, new byte[0]), OBJECTS, masks);
     }
 
     /** One object in each half, so that none hides another. */

@@ -1,8 +1,8 @@
 package io.flowcut.activities.training.session;
 
 import ai.djl.ndarray.types.DataType;
-import io.flowcut.activities.inference.ComputeDevice;
-import io.flowcut.activities.inference.Engines;
+import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.training.input.ClipSource;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;

@@ -1,0 +1,184 @@
+package io.flowcut.activities.models.dinov2;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Activation;
+import ai.djl.nn.Parameter;
+import ai.djl.nn.convolutional.Conv2d;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.Attention;
+import io.flowcut.activities.models.layers.CubicCurve;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layers.Dense;
+import io.flowcut.activities.models.layers.Layers.LayerNormalization;
+import io.flowcut.activities.models.layers.Pass;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * DINOv2 (Oquab et al., DINOv2: Learning Robust Visual Features without Supervision, 2024): a vision transformer that learned
+ * from pictures alone. Weights have the names that they have on the Hugging Face hub.
+ */
+final class Dinov2 extends Layer {
+    private static final Start NOTHING = Start.constant(0);
+
+    private final Parameter patches;
+    private final Parameter patchShift;
+    private final Parameter picture;
+    private final Parameter places;
+    /** Tokens of no place, which newer models have (Darcet et al., Vision Transformers Need Registers, 2024). */
+    private final Optional<Parameter> registers;
+
+    private final List<Block> blocks = new ArrayList<>();
+    private final LayerNormalization last;
+    private final int width;
+    private final int patch;
+    private final int side;
+
+    /** @param config its config.json */
+    Dinov2(JsonNode config) {
+        width = config.path("hidden_size").asInt();
+        patch = config.path("patch_size").asInt();
+        side = config.path("image_size").asInt() / patch;
+        patches = weight("embeddings.patch_embeddings.projection.weight", NOTHING, width, 3, patch, patch);
+        patchShift = weight("embeddings.patch_embeddings.projection.bias", NOTHING, width);
+        picture = weight("embeddings.cls_token", NOTHING, 1, 1, width);
+        places = weight("embeddings.position_embeddings", NOTHING, 1, 1L + side * side, width);
+        int count = config.path("num_register_tokens").asInt();
+        registers = count > 0
+                ? Optional.of(weight("embeddings.register_tokens", NOTHING, 1, count, width))
+                : Optional.empty();
+        double epsilon = config.path("layer_norm_eps").asDouble();
+        for (int i = 0; i < config.path("num_hidden_layers").asInt(); i++) {
+            blocks.add(part(
+                    "encoder.layer." + i,
+                    new Block(
+                            width,
+                            config.path("num_attention_heads").asInt(),
+                            width * config.path("mlp_ratio").asInt(),
+                            config.path("use_swiglu_ffn").asBoolean(),
+                            epsilon)));
+        }
+        last = part("layernorm", new LayerNormalization(width, epsilon));
+    }
+
+    /** A token for the whole picture, then one for each patch: attention, then two layers. */
+    private static final class Block extends Layer {
+        private final LayerNormalization before;
+        private final Dense queries;
+        private final Dense keys;
+        private final Dense values;
+        private final Dense mixed;
+        private final Parameter attentionScale;
+        private final LayerNormalization between;
+        private final Dense widening;
+        private final Dense narrowing;
+        private final Parameter scale;
+        private final int heads;
+        private final boolean gated;
+
+        /** @param gated whether one half of the hidden numbers weighs the other (Shazeer, GLU Variants, 2020) */
+        Block(int width, int heads, int hidden, boolean gated, double epsilon) {
+            this.heads = heads;
+            before = part("norm1", new LayerNormalization(width, epsilon));
+            queries = part("attention.attention.query", dense(width, width));
+            keys = part("attention.attention.key", dense(width, width));
+            values = part("attention.attention.value", dense(width, width));
+            mixed = part("attention.output.dense", dense(width, width));
+            attentionScale = weight("layer_scale1.lambda1", NOTHING, width);
+            between = part("norm2", new LayerNormalization(width, epsilon));
+            this.gated = gated;
+            int half = (hidden * 2 / 3 + 7) / 8 * 8;
+            widening = gated ? part("mlp.weights_in", dense(width, 2 * half)) : part("mlp.fc1", dense(width, hidden));
+            narrowing = gated ? part("mlp.weights_out", dense(half, width)) : part("mlp.fc2", dense(hidden, width));
+            scale = weight("layer_scale2.lambda1", NOTHING, width);
+        }
+
+        private static Dense dense(int in, int out) {
+            return new Dense(in, out, NOTHING, NOTHING);
+        }
+
+        /** @param tokens of all pictures (B * N, C): in one long list, products are faster and add the shift as well */
+        NDArray apply(Pass pass, NDArray tokens, long batch) {
+            NDArray x =
+                    tokens.add(attend(pass, before.apply(pass, tokens), batch).mul(pass.exact(attentionScale)));
+            NDArray wide = widening.apply(pass, between.apply(pass, x));
+            return x.add(narrowing.apply(pass, activated(wide)).mul(pass.exact(scale)));
+        }
+
+        private NDArray activated(NDArray wide) {
+            if (!gated) {
+                return Activation.gelu(wide);
+            }
+            NDList halves = wide.split(2, 1);
+            return Activation.swish(halves.get(0), 1).mul(halves.get(1));
+        }
+
+        private NDArray attend(Pass pass, NDArray x, long batch) {
+            NDArray mixture = Attention.attend(
+                    split(queries.apply(pass, x), batch),
+                    split(keys.apply(pass, x), batch),
+                    split(values.apply(pass, x), batch));
+            return mixed.apply(pass, mixture.swapAxes(1, 2).reshape(x.getShape()));
+        }
+
+        /** (B * N, C) to (B, heads, N, C / heads). */
+        private NDArray split(NDArray array, long batch) {
+            return array.reshape(batch, -1, heads, array.getShape().get(1) / heads)
+                    .swapAxes(1, 2);
+        }
+    }
+
+    /**
+     * The features of the patches.
+     *
+     * @param pictures (B, 3, H, W), normalised; H and W are multiples of the patch
+     * @return (B, tokens, features), the token of the whole picture first
+     */
+    NDArray process(Pass pass, NDArray pictures) {
+        long batch = pictures.getShape().get(0);
+        NDArray x = embed(pass, pictures).reshape(-1, width);
+        for (Block block : blocks) {
+            x = block.apply(pass, x, batch);
+        }
+        return last.apply(pass, x).reshape(batch, -1, width);
+    }
+
+    private NDArray embed(Pass pass, NDArray pictures) {
+        long batch = pictures.getShape().get(0);
+        long rows = pictures.getShape().get(2) / patch;
+        long columns = pictures.getShape().get(3) / patch;
+        NDArray seen = Conv2d.conv2d(
+                        pictures,
+                        pass.weight(patches),
+                        pass.weight(patchShift),
+                        new Shape(patch, patch),
+                        new Shape(0, 0),
+                        new Shape(1, 1),
+                        1)
+                .singletonOrThrow()
+                .reshape(batch, width, rows * columns)
+                .swapAxes(1, 2);
+        NDArray all = pass.exact(places);
+        CubicCurve curve = registers.isPresent() ? CubicCurve.SMOOTH : CubicCurve.PLAIN;
+        NDArray grid = curve.along(pass, rows, all.get(":, 1:").reshape(side, side * width))
+                .reshape(rows, side, width)
+                .swapAxes(0, 1)
+                .reshape(side, rows * width);
+        NDArray there = curve.along(pass, columns, grid)
+                .reshape(columns, rows, width)
+                .swapAxes(0, 1)
+                .reshape(1, rows * columns, width);
+        NDArray whole = pass.exact(picture).add(all.get(":, 0:1")).broadcast(batch, 1, width);
+        NDArray tokens = seen.add(there);
+        return whole.concat(
+                registers
+                        .map(extra -> pass.exact(extra)
+                                .broadcast(batch, extra.getArray().getShape().get(1), width)
+                                .concat(tokens, 1))
+                        .orElse(tokens),
+                1);
+    }
+}

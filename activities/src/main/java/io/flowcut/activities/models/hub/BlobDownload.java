@@ -1,0 +1,208 @@
+package io.flowcut.activities.models.hub;
+
+import io.flowcut.activities.models.hub.HubConnection.Content;
+import io.flowcut.activities.models.hub.HubConnection.RemoteFile;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * Loads one file into the cache. What has come lies beside the blob until it is whole and its digest is right, and the next
+ * attempt goes on from there. Each byte is written at its own place in the file, so that two who load the same file, where
+ * locks do not keep them apart, write the same.
+ */
+final class BlobDownload {
+    /** In a row that brought nothing. */
+    private static final int ATTEMPTS = 4;
+
+    private static final long PAUSE_MILLISECONDS = 500;
+    private static final int BUFFER = 1 << 16;
+
+    private final HubConnection hub;
+    private final RemoteFile file;
+    private final Path blob;
+    private final Path partial;
+    private final Path lock;
+    private final Progress progress;
+
+    BlobDownload(HubConnection hub, HubCache cache, RemoteFile file, Progress progress) {
+        this.hub = hub;
+        this.file = file;
+        this.progress = progress;
+        blob = cache.blob(file.etag());
+        // Not the name that the hub's tools use: older ones write to the end of what they find, wherever that is.
+        partial = blob.resolveSibling(file.etag() + ".flowcut.incomplete");
+        lock = cache.lock(file.etag());
+    }
+
+    /** Returns when the blob is there. */
+    void run() {
+        if (Files.isRegularFile(blob)) {
+            return;
+        }
+        try (BlobLock held = BlobLock.take(lock)) {
+            if (Files.isRegularFile(blob)) {
+                return;
+            }
+            Files.createDirectories(blob.getParent());
+            checkSpace();
+            load();
+            check();
+            Files.move(partial, blob, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (InterruptedException e) {
+            throw HubFailure.interrupted(file.model(), e);
+        } catch (IOException e) {
+            throw HubFailure.disk(file.model(), blob, e);
+        }
+    }
+
+    /** Better now than after an hour. Some file systems say nothing of their space, or 0. */
+    private void checkSpace() throws IOException {
+        long needed = file.size() - size();
+        long free = Files.getFileStore(blob.getParent()).getUsableSpace();
+        if (free > 0 && needed > free) {
+            throw FlowCutException.storage(
+                    "model " + file.model(),
+                    "no space left on the disk: " + file.name() + " needs " + megabytes(needed) + " MB more in "
+                            + blob.getParent() + ", and " + megabytes(free) + " MB are free",
+                    null);
+        }
+    }
+
+    private static long megabytes(long bytes) {
+        return bytes / 1_000_000;
+    }
+
+    /** A connection that breaks is taken up again as long as something comes. */
+    private void load() throws IOException, InterruptedException {
+        int vain = 0;
+        while (true) {
+            long before = size();
+            if (before > 0 && before == file.size()) {
+                return;
+            }
+            try {
+                receive(before);
+                return;
+            } catch (NetworkException e) {
+                vain = size() > before ? 0 : vain + 1;
+                if (vain == ATTEMPTS) {
+                    throw HubFailure.network(
+                            file.model(),
+                            "the download of " + file.name() + " from "
+                                    + file.place().getHost() + " stopped after "
+                                    + before + " bytes, from where the next one goes on: it "
+                                    + HubFailure.reason(e.trouble),
+                            e.trouble);
+                }
+                if (vain > 0) {
+                    Thread.sleep(PAUSE_MILLISECONDS << (vain - 1));
+                }
+            }
+        }
+    }
+
+    /** What has come so far and can be of this file. */
+    private long size() throws IOException {
+        if (Files.notExists(partial)) {
+            return 0;
+        }
+        long size = Files.size(partial);
+        if (file.size() >= 0 && size <= file.size()) {
+            return size;
+        }
+        Files.delete(partial);
+        return 0;
+    }
+
+    private void receive(long from) throws IOException, NetworkException {
+        Content content = open(from);
+        try (InputStream in = content.stream();
+                FileChannel out = FileChannel.open(partial, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            byte[] buffer = new byte[BUFFER];
+            long at = content.start();
+            for (int read = read(in, buffer); read >= 0; read = read(in, buffer)) {
+                ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, read);
+                while (bytes.hasRemaining()) {
+                    at += out.write(bytes, at);
+                }
+                progress.at(file.name(), at, file.size());
+            }
+            if (at < file.size()) {
+                throw new NetworkException(new IOException("it ends too early"));
+            }
+        }
+    }
+
+    private Content open(long from) throws NetworkException {
+        try {
+            return hub.open(file, from);
+        } catch (IOException e) {
+            throw new NetworkException(e);
+        }
+    }
+
+    private static int read(InputStream in, byte[] buffer) throws NetworkException {
+        try {
+            return in.read(buffer);
+        } catch (IOException e) {
+            throw new NetworkException(e);
+        }
+    }
+
+    /** Tells a trouble of the network from one of the disk. */
+    private static final class NetworkException extends Exception {
+        private final IOException trouble;
+
+        NetworkException(IOException trouble) {
+            super(trouble);
+            this.trouble = trouble;
+        }
+    }
+
+    private void check() throws IOException {
+        long size = Files.size(partial);
+        if ((file.size() < 0 || size == file.size()) && digest(size).equals(file.etag())) {
+            return;
+        }
+        Files.delete(partial);
+        throw FlowCutException.storage(
+                "model " + file.model(),
+                file.name() + " came damaged from " + file.place().getHost()
+                        + " and was thrown away: its size or digest is not the one that the hub names",
+                null);
+    }
+
+    /** The digest of the kind that the hub gives: SHA-256 of a large file, Git's name for a small one. */
+    private String digest(long size) throws IOException {
+        if (Sha256.isDigest(file.etag())) {
+            return Sha256.of(partial);
+        }
+        if (file.etag().matches("[0-9a-f]{40}")) {
+            MessageDigest git = sha1();
+            git.update(("blob " + size + "\0").getBytes(StandardCharsets.US_ASCII));
+            return HexFormat.of().formatHex(git.digest(Files.readAllBytes(partial)));
+        }
+        // Some mirrors have names of their own, which say nothing of the content.
+        return file.etag();
+    }
+
+    private static MessageDigest sha1() {
+        try {
+            return MessageDigest.getInstance("SHA-1");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-1", e);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.flowcut.activities.models.hub;
+
+import io.flowcut.activities.storage.Redaction;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpTimeoutException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+
+/** What went wrong, in one line that names the model. */
+final class HubFailure {
+    private HubFailure() {}
+
+    /** The model or a file of it is not to be had, and waiting does not help. */
+    static FlowCutException missing(String model, String cause) {
+        return new FlowCutException(ErrorType.MISSING_MODEL, "model " + model + ": " + cause);
+    }
+
+    /** The network or the server fails, which may pass. */
+    static FlowCutException network(String model, String cause, IOException e) {
+        return FlowCutException.storage("model " + model, cause, e);
+    }
+
+    static FlowCutException interrupted(String model, Exception e) {
+        Thread.currentThread().interrupt();
+        return FlowCutException.storage("model " + model, "interrupted", e);
+    }
+
+    static FlowCutException disk(String model, Path file, IOException e) {
+        if (Thread.currentThread().isInterrupted()) {
+            return interrupted(model, e);
+        }
+        String reason = e instanceof FileSystemException system ? system.getReason() : e.getMessage();
+        String text = e instanceof AccessDeniedException
+                ? "access denied"
+                : reason == null ? e.getClass().getSimpleName() : reason;
+        return FlowCutException.storage(
+                "model " + model,
+                file + " cannot be written: " + (text.contains("No space left") ? "no space left on the disk" : text),
+                e);
+    }
+
+    /** What an exception of Java's client means; many have no text of their own. */
+    static String reason(IOException e) {
+        if (e instanceof HttpTimeoutException) {
+            return "does not answer in time";
+        }
+        if (e instanceof ConnectException) {
+            return "cannot be reached";
+        }
+        String text = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+        return "fails: " + Redaction.of(text.lines().findFirst().orElse(""));
+    }
+}

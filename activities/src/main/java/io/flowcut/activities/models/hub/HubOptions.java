@@ -1,0 +1,135 @@
+package io.flowcut.activities.models.hub;
+
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Where the hub and its cache are, by the variables that the hub's own tools read.
+ *
+ * @param endpoint without a slash at its end
+ * @param cache folder that all tools of this user share
+ * @param token empty: none
+ * @param offline the variable that allows no request; empty: requests are allowed
+ * @param answerWait how long the hub may take to answer a question
+ * @param dataWait how long a download may be silent
+ */
+public record HubOptions(
+        URI endpoint,
+        Path cache,
+        String token,
+        String offline,
+        Duration answerWait,
+        Duration dataWait,
+        ProxySelector proxies) {
+    private static final Set<String> TRUE = Set.of("1", "on", "yes", "true");
+    private static final String SECONDS = "10";
+    /** Whoever sets more means "for ever", and Java's clock cannot count all that can be written. */
+    private static final Duration LONGEST = Duration.ofDays(1);
+
+    /** @throws FlowCutException of type Config that names the variable whose value is not allowed */
+    public static HubOptions of(Map<String, String> environment) {
+        Variables variables = new Variables(environment);
+        Path home = variables.path(
+                "HF_HOME",
+                variables
+                        .path("XDG_CACHE_HOME", variables.home().resolve(".cache"))
+                        .resolve("huggingface"));
+        return new HubOptions(
+                variables.endpoint(),
+                variables.path("HF_HUB_CACHE", home.resolve("hub")),
+                variables.token(home),
+                variables.offline(),
+                variables.seconds("HF_HUB_ETAG_TIMEOUT"),
+                variables.seconds("HF_HUB_DOWNLOAD_TIMEOUT"),
+                EnvironmentProxies.of(environment));
+    }
+
+    /** A variable that is empty counts as one that is not set. */
+    private record Variables(Map<String, String> environment) {
+        String get(String name, String otherwise) {
+            String value = environment.getOrDefault(name, "").strip();
+            return value.isEmpty() ? otherwise : value;
+        }
+
+        Path home() {
+            return Path.of(get("HOME", System.getProperty("user.home")));
+        }
+
+        Path path(String name, Path otherwise) {
+            String value = get(name, otherwise.toString());
+            Path path = value.equals("~") || value.startsWith("~/")
+                    ? home().resolve(value.substring(Math.min(2, value.length())))
+                    : Path.of(value);
+            return path.toAbsolutePath().normalize();
+        }
+
+        URI endpoint() {
+            String value = get("HF_ENDPOINT", "https://huggingface.co").replaceFirst("/+$", "");
+            try {
+                URI endpoint = URI.create(value);
+                if (Set.of("http", "https").contains(String.valueOf(endpoint.getScheme()))
+                        && endpoint.getHost() != null
+                        && endpoint.getUserInfo() == null) {
+                    return endpoint;
+                }
+            } catch (IllegalArgumentException e) {
+                // Said below, without the value: it may hold a password.
+            }
+            throw refused("HF_ENDPOINT", "http(s)://HOST; HF_TOKEN takes the token");
+        }
+
+        String token(Path home) {
+            String value = get("HF_TOKEN", "");
+            Path file = path("HF_TOKEN_PATH", home.resolve("token"));
+            if (value.isEmpty() && Files.isRegularFile(file)) {
+                try {
+                    value = Files.readString(file).strip();
+                } catch (IOException e) {
+                    throw new FlowCutException(ErrorType.CONFIG, file + ": the token in it cannot be read", e);
+                }
+            }
+            if (!value.matches("[!-~]*")) {
+                throw refused("HF_TOKEN", "a token of the hub, which has letters, digits and signs alone");
+            }
+            return value;
+        }
+
+        String offline() {
+            String name = get("HF_HUB_OFFLINE", "").isEmpty() ? "TRANSFORMERS_OFFLINE" : "HF_HUB_OFFLINE";
+            return TRUE.contains(get(name, "").toLowerCase(Locale.ROOT)) ? name : "";
+        }
+
+        Duration seconds(String name) {
+            String value = get(name, SECONDS);
+            if (!value.matches("[0-9]+")) {
+                throw refused(name, "whole seconds");
+            }
+            String digits = value.replaceFirst("^0+", "");
+            // None is no patience at all, which the hub's own tools take for a value that is not set.
+            return digits.isEmpty()
+                    ? Duration.ofSeconds(Long.parseLong(SECONDS))
+                    : digits.length() > 5
+                            ? LONGEST
+                            : Duration.ofSeconds(Math.min(Long.parseLong(digits), LONGEST.toSeconds()));
+        }
+
+        private static FlowCutException refused(String name, String allowed) {
+            return new FlowCutException(ErrorType.CONFIG, name + ": its value is not allowed; allowed: " + allowed);
+        }
+    }
+
+    /** Without the token. */
+    @Override
+    public String toString() {
+        return "hub " + endpoint + ", cache " + cache;
+    }
+}

@@ -1,0 +1,124 @@
+package io.flowcut.activities.models.layers;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Parameter;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+
+/**
+ * A part of the network that names its weights as torch does: the names of the parts joined by dots. So torchvision's
+ * weights go into it by name, and its own weights can be read anywhere.
+ */
+public abstract class Layer {
+    private final Map<String, Layer> parts = new LinkedHashMap<>();
+    private final Map<String, Weight> weights = new LinkedHashMap<>();
+
+    private record Weight(Parameter parameter, Start start, Shape shape) {}
+
+    /** What a weight is before training. Numbers come from the generator that is handed in alone. */
+    public interface Start {
+        /** Values for a weight of so many numbers. */
+        float[] values(SplittableRandom random, int size);
+
+        static Start constant(double value) {
+            return (random, size) -> {
+                float[] values = new float[size];
+                Arrays.fill(values, (float) value);
+                return values;
+            };
+        }
+
+        /** Normally distributed around 0. */
+        static Start normal(double deviation) {
+            return (random, size) -> {
+                float[] values = new float[size];
+                for (int i = 0; i < size; i++) {
+                    values[i] = (float) (deviation * random.nextGaussian());
+                }
+                return values;
+            };
+        }
+
+        /** Keeps the variance of what flows backward through rectifiers (He et al. 2015, fan out). */
+        static Start he(long fanOut) {
+            return normal(Math.sqrt(2.0 / fanOut));
+        }
+
+        /** Uniform; keeps the variance of what flows forward and backward (Glorot and Bengio 2010). */
+        static Start glorot(long fanIn, long fanOut) {
+            double bound = Math.sqrt(6.0 / (fanIn + fanOut));
+            return (random, size) -> {
+                float[] values = new float[size];
+                for (int i = 0; i < size; i++) {
+                    values[i] = (float) (bound * (2 * random.nextDouble() - 1));
+                }
+                return values;
+            };
+        }
+    }
+
+    /** Adds a layer that this one consists of. */
+    protected final <L extends Layer> L part(String name, L layer) {
+        parts.put(name, layer);
+        return layer;
+    }
+
+    /** Adds a weight that is trained. */
+    protected final Parameter weight(String name, Start start, long... shape) {
+        return add(name, start, true, shape);
+    }
+
+    /** Adds a weight that stays as it is. */
+    protected final Parameter fixed(String name, double value, long... shape) {
+        return add(name, Start.constant(value), false, shape);
+    }
+
+    private Parameter add(String name, Start start, boolean trained, long... shape) {
+        Parameter parameter = Parameter.builder()
+                .setName(name)
+                .setType(Parameter.Type.OTHER)
+                .optRequiresGrad(trained)
+                .build();
+        weights.put(name, new Weight(parameter, start, new Shape(shape)));
+        return parameter;
+    }
+
+    /** All weights of this layer and its parts by name, in the order in which they were added. */
+    public final Map<String, Parameter> weights() {
+        Map<String, Parameter> all = new LinkedHashMap<>();
+        visit("", (name, weight) -> all.put(name, weight.parameter()));
+        return all;
+    }
+
+    /** The present values of the weights. */
+    public final Map<String, NDArray> arrays() {
+        Map<String, NDArray> arrays = new LinkedHashMap<>();
+        visit("", (name, weight) -> arrays.put(name, weight.parameter().getArray()));
+        return arrays;
+    }
+
+    /**
+     * Gives every weight its first values, which depend on the seed and the weight's name alone.
+     *
+     * @param manager owns the weights
+     */
+    public final void start(NDManager manager, long seed) {
+        visit("", (name, weight) -> {
+            // The name's hash is part of Java's specification, so the same on every machine.
+            SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + name.hashCode());
+            float[] values =
+                    weight.start().values(random, Math.toIntExact(weight.shape().size()));
+            weight.parameter().setArray(EngineArrays.create(manager, values, weight.shape()));
+        });
+    }
+
+    private void visit(String prefix, BiConsumer<String, Weight> visitor) {
+        weights.forEach((name, weight) -> visitor.accept(prefix + name, weight));
+        parts.forEach((name, layer) -> layer.visit(prefix + name + ".", visitor));
+    }
+}

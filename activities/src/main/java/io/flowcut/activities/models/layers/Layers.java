@@ -1,0 +1,191 @@
+package io.flowcut.activities.models.layers;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Parameter;
+import ai.djl.nn.convolutional.Conv2d;
+import ai.djl.nn.core.Linear;
+import ai.djl.nn.norm.LayerNorm;
+import io.flowcut.activities.models.layers.Layer.Start;
+import java.util.Optional;
+
+/** The layers that the parts of the network are made of. */
+public final class Layers {
+    private Layers() {}
+
+    /** A linear map of the last axis with a bias: (..., in) to (..., out). */
+    public static final class Dense extends Layer {
+        private final Parameter weight;
+        private final Parameter bias;
+
+        public Dense(int in, int out) {
+            this(in, out, Start.glorot(in, out), Start.constant(0));
+        }
+
+        public Dense(int in, int out, Start weights, Start biases) {
+            weight = weight("weight", weights, out, in);
+            bias = weight("bias", biases, out);
+        }
+
+        public NDArray apply(Pass pass, NDArray input) {
+            return Linear.linear(pass.compute(input), pass.weight(weight), pass.weight(bias))
+                    .singletonOrThrow();
+        }
+
+        /**
+         * The same for hundreds of tokens, as a convolution of single pixels. PyTorch gives that to oneDNN, which on AMD's processors is up to
+         * twice as fast as MKL. The dilation changes no number, and makes PyTorch choose so for any number of threads.
+         */
+        public NDArray applyToMany(Pass pass, NDArray input) {
+            Shape shape = input.getShape();
+            long in = shape.tail();
+            NDArray pixels = pass.compute(input).reshape(1, -1, 1, in).transpose(0, 3, 1, 2);
+            NDArray kernel = pass.weight(weight).reshape(-1, in, 1, 1);
+            return Conv2d.conv2d(pixels, kernel, pass.weight(bias), new Shape(1, 1), new Shape(0, 0), new Shape(2, 2))
+                    .singletonOrThrow()
+                    .transpose(0, 2, 3, 1)
+                    .reshape(shape.slice(0, shape.dimension() - 1).add(-1));
+        }
+    }
+
+    /** A square convolution that keeps the size at stride 1: (N, in, H, W) to (N, out, H / stride, W / stride). */
+    public static final class Convolution extends Layer {
+        private static final Shape NO_DILATION = new Shape(1, 1);
+
+        private final Parameter weight;
+        private final Optional<Parameter> bias;
+        private final Shape stride;
+        private final Shape padding;
+
+        public Convolution(int in, int out, int kernel, int stride, boolean bias) {
+            this.weight = weight("weight", Start.he((long) out * kernel * kernel), out, in, kernel, kernel);
+            this.bias = bias ? Optional.of(weight("bias", Start.constant(0), out)) : Optional.empty();
+            this.stride = new Shape(stride, stride);
+            this.padding = new Shape(kernel / 2, kernel / 2);
+        }
+
+        public NDArray apply(Pass pass, NDArray input) {
+            return Conv2d.conv2d(
+                            pass.compute(input),
+                            pass.weight(weight),
+                            bias.map(pass::weight).orElse(null),
+                            stride,
+                            padding,
+                            NO_DILATION,
+                            1)
+                    .singletonOrThrow();
+        }
+    }
+
+    /** Mean 0 and variance 1 over the last axis, then scaled and shifted (Ba et al. 2016); the output is FLOAT32. */
+    public static final class LayerNormalization extends Layer {
+        private static final double EPSILON = 1e-5;
+
+        private final Parameter weight;
+        private final Parameter bias;
+        private final Shape shape;
+        private final float epsilon;
+
+        public LayerNormalization(int channels) {
+            this(channels, EPSILON);
+        }
+
+        /** @param epsilon added to the variance */
+        public LayerNormalization(int channels, double epsilon) {
+            weight = weight("weight", Start.constant(1), channels);
+            bias = weight("bias", Start.constant(0), channels);
+            shape = new Shape(channels);
+            this.epsilon = (float) epsilon;
+        }
+
+        public NDArray apply(Pass pass, NDArray input) {
+            return LayerNorm.layerNorm(Pass.exact(input), shape, pass.exact(weight), pass.exact(bias), epsilon)
+                    .singletonOrThrow();
+        }
+    }
+
+    /** Normalises channels of pictures: (N, C, H, W) to the same. */
+    public abstract static class Normalization extends Layer {
+        public abstract NDArray apply(Pass pass, NDArray input);
+    }
+
+    /**
+     * Mean 0 and variance 1 over groups of channels of each picture, then scaled and shifted per channel (Wu and He 2018).
+     * It does not depend on the batch. DJL has none; it is a layer normalisation in which each group is a row.
+     */
+    public static final class GroupNormalization extends Normalization {
+        private static final float EPSILON = 1e-5f;
+
+        private final Parameter weight;
+        private final Parameter bias;
+        private final int channels;
+        private final int groups;
+
+        public GroupNormalization(int channels, int groups) {
+            this.weight = weight("weight", Start.constant(1), channels);
+            this.bias = weight("bias", Start.constant(0), channels);
+            this.channels = channels;
+            this.groups = groups;
+        }
+
+        @Override
+        public NDArray apply(Pass pass, NDArray input) {
+            Shape shape = input.getShape();
+            long rows = shape.get(0) * groups;
+            Shape group = new Shape(shape.size() / rows);
+            NDArray exact = Pass.exact(input).reshape(rows, group.size());
+            NDManager manager = exact.getManager();
+            NDArray normal = LayerNorm.layerNorm(exact, group, manager.ones(group), manager.zeros(group), EPSILON)
+                    .singletonOrThrow();
+            NDArray scale = pass.exact(weight).reshape(1, channels, 1, 1);
+            NDArray shift = pass.exact(bias).reshape(1, channels, 1, 1);
+            return pass.compute(normal.reshape(shape).mul(scale).add(shift));
+        }
+    }
+
+    /** The batch normalisation that a backbone was trained with, as a fixed scale and shift per channel. */
+    public static final class FrozenNormalization extends Normalization {
+        private static final double EPSILON = 1e-5;
+
+        private final Parameter weight;
+        private final Parameter bias;
+        private final Parameter mean;
+        private final Parameter variance;
+        private final int channels;
+
+        public FrozenNormalization(int channels) {
+            weight = fixed("weight", 1, channels);
+            bias = fixed("bias", 0, channels);
+            mean = fixed("running_mean", 0, channels);
+            variance = fixed("running_var", 1, channels);
+            this.channels = channels;
+        }
+
+        @Override
+        public NDArray apply(Pass pass, NDArray input) {
+            NDArray scale =
+                    pass.exact(weight).div(pass.exact(variance).add(EPSILON).sqrt());
+            NDArray shift = pass.exact(bias).sub(pass.exact(mean).mul(scale));
+            return pass.compute(input)
+                    .mul(pass.compute(scale.reshape(1, channels, 1, 1)))
+                    .add(pass.compute(shift.reshape(1, channels, 1, 1)));
+        }
+    }
+
+    /**
+     * Scales (N, C, h, w) to the height and width of another shape, its last two axes: bilinear, as torch's interpolate
+     * with antialiasing and without aligned corners.
+     */
+    public static NDArray scale(NDArray input, Shape size) {
+        int axes = size.dimension();
+        long height = size.get(axes - 2);
+        long width = size.get(axes - 1);
+        if (input.getShape().get(2) == height && input.getShape().get(3) == width) {
+            return input;
+        }
+        // The processor has no antialiasing in short types. 1 is DJL's number of the bilinear mode.
+        NDArray scaled = Pass.exact(input).getNDArrayInternal().interpolation(new long[] {height, width}, 1, false);
+        return EngineArrays.cast(scaled, input.getDataType());
+    }
+}

@@ -1,0 +1,101 @@
+package io.flowcut.activities.models.layers;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.DataType;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Parameter;
+import ai.djl.pytorch.jni.JniUtils;
+import java.util.IdentityHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * One pass through a network. Everything that it computes belongs to its manager and goes with it: DJL gives a result to
+ * the manager of the operand, so weights, which live longer, are handed out as views of the pass.
+ */
+public final class Pass {
+    private final NDManager manager;
+    private final DataType type;
+    private final IdentityHashMap<Parameter, NDArray> views = new IdentityHashMap<>();
+
+    /**
+     * @param type FLOAT32, or FLOAT16 for mixed precision: convolutions and products are computed in it,
+     *     normalisation and everything that is summed up in FLOAT32
+     */
+    public Pass(NDManager manager, DataType type) {
+        this.manager = manager;
+        this.type = type;
+    }
+
+    public NDManager manager() {
+        return manager;
+    }
+
+    /** A weight in FLOAT32. */
+    public NDArray exact(Parameter weight) {
+        NDArray view = weight.getArray().reshape(weight.getArray().getShape());
+        view.attach(manager);
+        return view;
+    }
+
+    /** A weight in the type of the pass, cast once. */
+    public NDArray weight(Parameter weight) {
+        return views.computeIfAbsent(weight, key -> EngineArrays.cast(exact(key), type));
+    }
+
+    /** An array in the type of the pass. */
+    public NDArray compute(NDArray array) {
+        return EngineArrays.cast(array, type);
+    }
+
+    /** An array in FLOAT32. */
+    public static NDArray exact(NDArray array) {
+        return EngineArrays.cast(array, DataType.FLOAT32);
+    }
+
+    /**
+     * Does a part of the work, of which nothing but the result stays in memory: all that a large network computes would not
+     * fit. What a gradient needs stays as well.
+     */
+    public NDArray apart(NDArray input, BiFunction<Pass, NDArray, NDArray> work) {
+        try (NDManager scope = manager.newSubManager()) {
+            NDArray view = input.reshape(input.getShape());
+            view.attach(scope);
+            NDArray result = work.apply(new Pass(scope, type), view);
+            result.attach(manager);
+            return result;
+        }
+    }
+
+    public NDArray constant(Tensor values) {
+        return constant(values.values(), values.shape());
+    }
+
+    public NDArray constant(float[] values, long... shape) {
+        return EngineArrays.create(manager, values, new Shape(shape));
+    }
+
+    /**
+     * Does work that is noted, to go backward through it. DJL's own collector of gradients is one for the whole process, and
+     * two trainings, or a training and its test, may run in one.
+     */
+    public static <T> T withGradients(Supplier<T> work) {
+        return noting(true, work);
+    }
+
+    /** Does work that is not noted. */
+    public static <T> T withoutGradients(Supplier<T> work) {
+        return noting(false, work);
+    }
+
+    private static <T> T noting(boolean gradients, Supplier<T> work) {
+        boolean before = JniUtils.isGradMode();
+        JniUtils.setGradMode(gradients);
+        try {
+            return work.get();
+        } finally {
+            JniUtils.setGradMode(before);
+        }
+    }
+}

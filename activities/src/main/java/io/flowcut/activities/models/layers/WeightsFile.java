@@ -1,0 +1,214 @@
+package io.flowcut.activities.models.layers;
+
+import ai.djl.ndarray.NDArray;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.BufferedOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Named arrays in a safetensors file, which Python reads as well: the length of the header in 8 bytes, the header as JSON
+ * with type, shape and place of each array, then the numbers, little endian. Only 32 bit floats are written and read.
+ */
+public final class WeightsFile {
+    private static final int ALIGNMENT = 8;
+    /** A header of more than this is none. */
+    private static final long LONGEST_HEADER = 100_000_000;
+
+    private static final String TYPE = "F32";
+
+    private WeightsFile() {}
+
+    /** Writes arrays of the engine. */
+    public static void save(Path file, Map<String, NDArray> arrays) {
+        Map<String, Tensor> copies = new LinkedHashMap<>();
+        arrays.forEach(
+                (name, array) -> copies.put(name, new Tensor(array.getShape().getShape(), array.toFloatArray())));
+        write(file, copies);
+    }
+
+    /**
+     * Sets arrays of the engine to those of the same names in a file, which may have more. One after the other is in memory.
+     *
+     * @throws FlowCutException of type BadInput when one is missing or has another shape; nothing is set then
+     */
+    public static void load(Path file, Map<String, NDArray> arrays) {
+        try (FileChannel in = open(file)) {
+            Map<String, Place> places = places(file, in);
+            List<Runnable> settings = new ArrayList<>();
+            arrays.forEach((name, array) -> {
+                Place place = places.get(name);
+                if (place == null) {
+                    throw FlowCutException.badInput(file.toString(), "the weights " + name + " are missing");
+                }
+                long[] shape = array.getShape().getShape();
+                if (!Arrays.equals(shape, place.shape())) {
+                    throw FlowCutException.badInput(
+                            file.toString(),
+                            "the weights " + name + " have the shape " + Arrays.toString(place.shape()) + ", not "
+                                    + Arrays.toString(shape));
+                }
+                settings.add(() -> EngineArrays.set(array, place.read(in)));
+            });
+            Pass.withoutGradients(() -> {
+                settings.forEach(Runnable::run);
+                return settings;
+            });
+        } catch (IOException | UncheckedIOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    /**
+     * Writes arrays.
+     *
+     * @throws FlowCutException of type Storage when the file cannot be written
+     */
+    public static void write(Path file, Map<String, Tensor> arrays) {
+        ObjectNode header = Json.COMPACT.createObjectNode();
+        long at = 0;
+        for (Map.Entry<String, Tensor> entry : arrays.entrySet()) {
+            ObjectNode node = header.putObject(entry.getKey());
+            node.put("dtype", TYPE);
+            ArrayNode shape = node.putArray("shape");
+            for (long length : entry.getValue().shape()) {
+                shape.add(length);
+            }
+            long end = at + (long) Float.BYTES * entry.getValue().values().length;
+            node.putArray("data_offsets").add(at).add(end);
+            at = end;
+        }
+        try {
+            byte[] text = Json.COMPACT.writeValueAsBytes(header);
+            int padded = (text.length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+                out.write(ByteBuffer.allocate(Long.BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putLong(padded)
+                        .array());
+                out.write(text);
+                out.write(" ".repeat(padded - text.length).getBytes(StandardCharsets.US_ASCII));
+                for (Tensor tensor : arrays.values()) {
+                    out.write(bytes(tensor.values()));
+                }
+            }
+        } catch (IOException e) {
+            throw FlowCutException.storage(file.toString(), "cannot be written", e);
+        }
+    }
+
+    private static byte[] bytes(float[] values) {
+        ByteBuffer buffer = ByteBuffer.allocate(Float.BYTES * values.length).order(ByteOrder.LITTLE_ENDIAN);
+        buffer.asFloatBuffer().put(values);
+        return buffer.array();
+    }
+
+    /**
+     * Reads all arrays of 32 bit floats; others, such as counters, are left out.
+     *
+     * @throws FlowCutException of type BadInput when the file is missing or no safetensors file
+     */
+    public static Map<String, Tensor> read(Path file) {
+        try (FileChannel in = open(file)) {
+            Map<String, Tensor> arrays = new LinkedHashMap<>();
+            for (Map.Entry<String, Place> place : places(file, in).entrySet()) {
+                arrays.put(
+                        place.getKey(),
+                        new Tensor(place.getValue().shape(), place.getValue().read(in)));
+            }
+            return arrays;
+        } catch (IOException | UncheckedIOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    private static FileChannel open(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw FlowCutException.badInput(file.toString(), "there is no such file of weights");
+        }
+        return FileChannel.open(file);
+    }
+
+    private static FlowCutException unreadable(Path file, Exception e) {
+        return new FlowCutException(ErrorType.BAD_INPUT, file + ": not a safetensors file", e);
+    }
+
+    /** Where an array of 32 bit floats lies in the file. */
+    private record Place(long[] shape, long from, int length) {
+        float[] read(FileChannel in) {
+            float[] values = new float[length / Float.BYTES];
+            try {
+                WeightsFile.bytes(in, from, length).asFloatBuffer().get(values);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return values;
+        }
+    }
+
+    private static ByteBuffer bytes(FileChannel in, long from, int count) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(count).order(ByteOrder.LITTLE_ENDIAN);
+        while (buffer.hasRemaining()) {
+            if (in.read(buffer, from + buffer.position()) < 0) {
+                throw new EOFException();
+            }
+        }
+        return buffer.flip();
+    }
+
+    private static Map<String, Place> places(Path file, FileChannel in) throws IOException {
+        long length = in.size() < Long.BYTES ? 0 : bytes(in, 0, Long.BYTES).getLong();
+        if (length < 2 || length > Math.min(LONGEST_HEADER, in.size() - Long.BYTES)) {
+            throw FlowCutException.badInput(file.toString(), "not a safetensors file");
+        }
+        JsonNode header =
+                Json.COMPACT.readTree(bytes(in, Long.BYTES, (int) length).array());
+        long begin = Long.BYTES + length;
+        Map<String, Place> places = new LinkedHashMap<>();
+        for (Map.Entry<String, JsonNode> entry : header.properties()) {
+            if (entry.getValue().path("dtype").asText().equals(TYPE)) {
+                places.put(entry.getKey(), place(file, entry, begin, in.size()));
+            }
+        }
+        return places;
+    }
+
+    private static Place place(Path file, Map.Entry<String, JsonNode> entry, long begin, long end) {
+        JsonNode node = entry.getValue();
+        long[] shape = new long[node.path("shape").size()];
+        long size = 1;
+        for (int i = 0; i < shape.length; i++) {
+            shape[i] = node.path("shape").path(i).asLong(-1);
+            size *= shape[i];
+        }
+        long from = node.path("data_offsets").path(0).asLong(-1);
+        long to = node.path("data_offsets").path(1).asLong(-1);
+        if (from < 0
+                || to < from
+                || to > end - begin
+                || to - from > Integer.MAX_VALUE
+                || size != (to - from) / Float.BYTES) {
+            throw FlowCutException.badInput(
+                    file.toString(), "the array " + entry.getKey() + " is cut off or misplaced");
+        }
+        return new Place(shape, begin + from, (int) (to - from));
+    }
+}

@@ -1,0 +1,210 @@
+package io.flowcut.activities.models.mask2former;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Activation;
+import ai.djl.nn.pooling.Pool;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layers.Convolution;
+import io.flowcut.activities.models.layers.Layers.FrozenNormalization;
+import io.flowcut.activities.models.layers.Layers.GroupNormalization;
+import io.flowcut.activities.models.layers.Layers.Normalization;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.objects.LookNetwork.Look;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.IntFunction;
+
+/**
+ * The residual network that looks at each frame: pictures (N, 3, H, W) to features at strides 2, 4, 8, 16 and 32. Weights
+ * are named as in torchvision. With motion, a second first convolution sees the motion of each frame, and its result is
+ * added to that of the first. With the look, what a vision transformer sees is added at stride 4.
+ */
+final class Backbone extends Layer {
+    /** Layouts of the backbone: residual networks of four stages (He et al. 2016). */
+    enum Kind {
+        /** One plain block a stage, half as wide as ResNet-18: for a processor. */
+        TINY(32, List.of(1, 1, 1, 1), false),
+        RESNET18(64, List.of(2, 2, 2, 2), false),
+        /** torchvision's resnet50. */
+        RESNET50(64, List.of(3, 4, 6, 3), true);
+
+        private static final int WIDENING = 4;
+
+        private final int width;
+        private final List<Integer> blocks;
+        private final boolean bottleneck;
+
+        Kind(int width, List<Integer> blocks, boolean bottleneck) {
+            this.width = width;
+            this.blocks = blocks;
+            this.bottleneck = bottleneck;
+        }
+
+        /** The kind that {@code network.backbone} names. */
+        static Kind of(String name) {
+            return valueOf(name.toUpperCase(Locale.ROOT));
+        }
+
+        /** Channels of the first layer. */
+        int width() {
+            return width;
+        }
+
+        /** Blocks of a stage, from 0. */
+        int blocks(int stage) {
+            return blocks.get(stage);
+        }
+
+        /** Whether blocks are 1x1, 3x3, 1x1 convolutions instead of two of 3x3. */
+        boolean bottleneck() {
+            return bottleneck;
+        }
+
+        /** Channels inside the blocks of a stage, from 0. */
+        int inner(int stage) {
+            return width << stage;
+        }
+
+        /** Channels that a stage puts out, from 0. */
+        int outer(int stage) {
+            return bottleneck ? WIDENING * inner(stage) : inner(stage);
+        }
+    }
+
+    private static final int GROUP_CHANNELS = 8;
+
+    private final Convolution first;
+    private final Optional<Convolution> motion;
+    private final Optional<Convolution> look;
+    private final Normalization firstNorm;
+    private final List<Stage> stages = new ArrayList<>();
+
+    /**
+     * @param frozen whether normalisation is that of given weights and stays; else groups of channels are normalised
+     */
+    Backbone(Kind kind, boolean frozen, boolean motion, boolean look) {
+        IntFunction<Normalization> norm = frozen
+                ? FrozenNormalization::new
+                : channels -> new GroupNormalization(channels, Math.max(1, channels / GROUP_CHANNELS));
+        this.first = part("conv1", new Convolution(3, kind.width(), 7, 2, false));
+        this.motion = motion
+                ? Optional.of(part("motion", new Convolution(ClipInput.MOTION_CHANNELS, kind.width(), 7, 2, false)))
+                : Optional.empty();
+        this.look = look
+                ? Optional.of(part("look", new Convolution(Look.CHANNELS, kind.outer(0), 1, 1, false)))
+                : Optional.empty();
+        this.firstNorm = part("bn1", norm.apply(kind.width()));
+        int in = kind.width();
+        for (int stage = 0; stage < 4; stage++) {
+            stages.add(part("layer" + (stage + 1), new Stage(kind, stage, in, norm)));
+            in = kind.outer(stage);
+        }
+    }
+
+    /**
+     * The features of all strides.
+     *
+     * @return (N, C_i, H / s, W / s) for the strides s = 2, 4, 8, 16, 32
+     */
+    List<NDArray> features(Pass pass, ClipInput.Tensors input) {
+        NDArray pictures = input.pictures();
+        NDArray value;
+        if (motion.isPresent()) {
+            NDArray colours = pictures.get(":, 0:3");
+            NDArray motions = pictures.get(":, 3:");
+            value = first.apply(pass, colours).add(motion.orElseThrow().apply(pass, motions));
+        } else {
+            value = first.apply(pass, pictures);
+        }
+        value = Activation.relu(firstNorm.apply(pass, value));
+        List<NDArray> features = new ArrayList<>();
+        features.add(value);
+        value = Pool.maxPool2d(value, new Shape(3, 3), new Shape(2, 2), new Shape(1, 1), false);
+        for (Stage stage : stages) {
+            value = stage.apply(pass, value);
+            if (look.isPresent() && features.size() == 1) {
+                value = value.add(look.orElseThrow().apply(pass, input.look().orElseThrow()));
+            }
+            features.add(value);
+        }
+        return features;
+    }
+
+    /** Blocks of one resolution. */
+    private static final class Stage extends Layer {
+        private final List<Block> blocks = new ArrayList<>();
+
+        Stage(Kind kind, int stage, int in, IntFunction<Normalization> norm) {
+            for (int i = 0; i < kind.blocks(stage); i++) {
+                int stride = i == 0 && stage > 0 ? 2 : 1;
+                int from = i == 0 ? in : kind.outer(stage);
+                Block block = new Block(from, kind.inner(stage), kind.outer(stage), stride, kind.bottleneck(), norm);
+                blocks.add(part(Integer.toString(i), block));
+            }
+        }
+
+        NDArray apply(Pass pass, NDArray input) {
+            NDArray value = input;
+            for (Block block : blocks) {
+                value = block.apply(pass, value);
+            }
+            return value;
+        }
+    }
+
+    /** Convolutions beside a shortcut (He et al. 2016), named as in torchvision; a bottleneck has its stride in the 3x3. */
+    static final class Block extends Layer {
+        private final List<Convolution> convolutions = new ArrayList<>();
+        private final List<Normalization> norms = new ArrayList<>();
+        private final Optional<Downsample> downsample;
+
+        Block(int in, int inner, int out, int stride, boolean bottleneck, IntFunction<Normalization> norm) {
+            if (bottleneck) {
+                add(new Convolution(in, inner, 1, 1, false), norm.apply(inner));
+                add(new Convolution(inner, inner, 3, stride, false), norm.apply(inner));
+                add(new Convolution(inner, out, 1, 1, false), norm.apply(out));
+            } else {
+                add(new Convolution(in, inner, 3, stride, false), norm.apply(inner));
+                add(new Convolution(inner, out, 3, 1, false), norm.apply(out));
+            }
+            downsample = in == out && stride == 1
+                    ? Optional.empty()
+                    : Optional.of(part("downsample", new Downsample(in, out, stride, norm)));
+        }
+
+        private void add(Convolution convolution, Normalization norm) {
+            int number = convolutions.size() + 1;
+            convolutions.add(part("conv" + number, convolution));
+            norms.add(part("bn" + number, norm));
+        }
+
+        NDArray apply(Pass pass, NDArray input) {
+            NDArray value = input;
+            for (int i = 0; i < convolutions.size(); i++) {
+                value = norms.get(i).apply(pass, convolutions.get(i).apply(pass, value));
+                value = i < convolutions.size() - 1 ? Activation.relu(value) : value;
+            }
+            NDArray shortcut =
+                    downsample.isPresent() ? downsample.orElseThrow().apply(pass, input) : pass.compute(input);
+            return Activation.relu(value.add(shortcut));
+        }
+
+        /** The shortcut where size or channels change. */
+        private static final class Downsample extends Layer {
+            private final Convolution convolution;
+            private final Normalization norm;
+
+            Downsample(int in, int out, int stride, IntFunction<Normalization> norm) {
+                this.convolution = part("0", new Convolution(in, out, 1, stride, false));
+                this.norm = part("1", norm.apply(out));
+            }
+
+            NDArray apply(Pass pass, NDArray input) {
+                return norm.apply(pass, convolution.apply(pass, input));
+            }
+        }
+    }
+}

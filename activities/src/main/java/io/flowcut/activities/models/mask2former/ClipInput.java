@@ -1,0 +1,179 @@
+package io.flowcut.activities.models.mask2former;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.Shape;
+import io.flowcut.activities.flow.CameraMotion;
+import io.flowcut.activities.flow.DisFlow;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.objects.LookNetwork.Look;
+import io.flowcut.activities.video.RgbImage;
+import io.flowcut.workflows.config.FlowConfig;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Turns clips into the input of the network: colours normalised as torchvision's backbones expect them and, when the network
+ * sees motion, what moves against the camera behind them; beside these, when it asks for it, what a vision transformer sees.
+ * Not thread-safe.
+ */
+public final class ClipInput implements AutoCloseable {
+    /** Of a motion: horizontal and vertical direction, and length. */
+    static final int MOTION_CHANNELS = 3;
+
+    private static final float[] MEAN = {0.485f, 0.456f, 0.406f};
+    private static final float[] DEVIATION = {0.229f, 0.224f, 0.225f};
+
+    /** Levels of a byte of the look that become 1. */
+    private static final float LOOK_LEVELS = 32;
+
+    private final int height;
+    private final int width;
+    private final boolean seesMotion;
+    private final MotionInput motion = new MotionInput();
+
+    /**
+     * What the network sees of B clips of T frames.
+     *
+     * @param pictures (B * T, channels, H, W)
+     * @param look (B * T, H / 4, W / 4, C); empty for a network that does not ask for it
+     */
+    public record Values(float[] pictures, float[] look) {}
+
+    /** The same in the engine. */
+    public record Tensors(NDArray pictures, Optional<NDArray> look) {}
+
+    public ClipInput(int height, int width, boolean seesMotion) {
+        this.height = height;
+        this.width = width;
+        this.seesMotion = seesMotion;
+    }
+
+    public int channels() {
+        return seesMotion ? 3 + MOTION_CHANNELS : 3;
+    }
+
+    /** Copies the values of some clips to the engine. */
+    public Tensors tensors(NDManager manager, Values values, int pictures) {
+        int rows = height / ClipFrames.CELL;
+        int columns = width / ClipFrames.CELL;
+        return new Tensors(
+                EngineArrays.create(manager, values.pictures(), new Shape(pictures, channels(), height, width)),
+                values.look().length == 0
+                        ? Optional.empty()
+                        : Optional.of(EngineArrays.create(
+                                        manager, values.look(), new Shape(pictures, rows, columns, Look.CHANNELS))
+                                .transpose(0, 3, 1, 2)));
+    }
+
+    /**
+     * What the network sees of some clips.
+     *
+     * @param frames frames of each, T
+     */
+    public Values values(List<ClipFrames> clips, int frames) {
+        int clipSize = frames * channels() * height * width;
+        float[] values = new float[clips.size() * clipSize];
+        for (int i = 0; i < clips.size(); i++) {
+            byte[] rgb = clips.get(i).rgb();
+            if (rgb.length != frames * height * width * 3) {
+                throw new IllegalArgumentException(
+                        "a clip of " + rgb.length + " bytes, not of " + frames + " frames of " + width + "x" + height);
+            }
+            colours(rgb, frames, values, i * clipSize);
+            if (seesMotion) {
+                motion.process(rgb, frames, height, width, values, i * clipSize, channels());
+            }
+        }
+        return new Values(values, look(clips));
+    }
+
+    private static float[] look(List<ClipFrames> clips) {
+        int size = clips.get(0).look().length;
+        float[] values = new float[clips.size() * size];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = (clips.get(i / size).look()[i % size] & 0xff) / LOOK_LEVELS - 128 / LOOK_LEVELS;
+        }
+        return values;
+    }
+
+    private void colours(byte[] rgb, int frames, float[] values, int offset) {
+        int pixels = height * width;
+        for (int t = 0; t < frames; t++) {
+            for (int c = 0; c < 3; c++) {
+                int at = offset + (t * channels() + c) * pixels;
+                float scale = 1 / (255 * DEVIATION[c]);
+                float shift = MEAN[c] / DEVIATION[c];
+                int from = 3 * t * pixels + c;
+                for (int i = 0; i < pixels; i++) {
+                    values[at + i] = (rgb[from + 3 * i] & 0xff) * scale - shift;
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        motion.close();
+    }
+
+    /**
+     * What moves against the camera, as input of a network: per pixel the flow to the next frame (of the last frame: from the
+     * one before) without the camera's motion, its length compressed to below 1, and the logarithm of that length. Zeros for
+     * a clip of one frame. Not thread-safe; native memory is held until {@link #close()}.
+     */
+    private static final class MotionInput implements AutoCloseable {
+        /** Length of a motion, in pixels, that is compressed to 0.7. */
+        private static final float KNEE = 0.5f;
+
+        /** Flow at the size of the clip, however large the network is. */
+        private final DisFlow flow = DisFlow.fine(new FlowConfig(FlowConfig.DIS, 1, Integer.MAX_VALUE));
+
+        private final CameraMotion camera = new CameraMotion();
+
+        /**
+         * Finds the motion of a clip.
+         *
+         * @param rgb (T, H, W, 3) unsigned bytes
+         * @param into (T, channels, H, W); the motion is written behind the first three channels of each frame
+         */
+        void process(byte[] rgb, int frames, int height, int width, float[] into, int offset, int channels) {
+            int pixels = height * width;
+            RgbImage[] pictures = new RgbImage[frames];
+            for (int t = 0; t < frames; t++) {
+                pictures[t] =
+                        new RgbImage(width, height, Arrays.copyOfRange(rgb, 3 * pixels * t, 3 * pixels * (t + 1)));
+            }
+            for (int t = 0; t < frames && frames > 1; t++) {
+                boolean last = t == frames - 1;
+                FlowField field = flow.estimate(pictures[t], pictures[last ? t - 1 : t + 1]);
+                write(field, last ? -1 : 1, into, offset + (t * channels + 3) * pixels);
+            }
+        }
+
+        private void write(FlowField field, float sign, float[] into, int offset) {
+            CameraMotion.Homography motion = camera.process(field);
+            int width = field.width();
+            int pixels = width * field.height();
+            for (int i = 0; i < pixels; i++) {
+                int x = i % width;
+                int y = i / width;
+                double scale = motion.scale(x, y);
+                float dx = sign * (float) (x + field.vectors()[2 * i] - motion.x(x, y, scale));
+                float dy = sign * (float) (y + field.vectors()[2 * i + 1] - motion.y(x, y, scale));
+                float square = dx * dx + dy * dy;
+                float compressed = 1 / (float) Math.sqrt(KNEE * KNEE + square);
+                into[offset + i] = dx * compressed;
+                into[offset + pixels + i] = dy * compressed;
+                into[offset + 2 * pixels + i] = (float) Math.log1p(Math.sqrt(square));
+            }
+        }
+
+        @Override
+        public void close() {
+            flow.close();
+        }
+    }
+}

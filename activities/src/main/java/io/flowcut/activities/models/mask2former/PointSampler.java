@@ -1,0 +1,92 @@
+package io.flowcut.activities.models.mask2former;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.DataType;
+import ai.djl.ndarray.types.Shape;
+import io.flowcut.activities.models.layers.EngineArrays;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Values of many pictures at points between their pixels, with gradients to the pictures: torch's grid_sample, bilinear
+ * with zeros outside and without aligned corners, as index arithmetic. DJL has no grid_sample.
+ */
+public final class PointSampler {
+    private final List<Corner> corners;
+
+    /**
+     * Prepares points.
+     *
+     * @param x from 0 at the left edge to 1 at the right, FLOAT32, of any shape
+     * @param y from 0 at the upper edge to 1 at the lower, of the same shape
+     */
+    public PointSampler(NDArray x, NDArray y, long height, long width) {
+        corners = corners(x, y, height, width);
+    }
+
+    /**
+     * Samples.
+     *
+     * @param pictures all pictures in one row of numbers
+     * @param offsets INT64, where in that row the picture of a point begins; its shape and that of the points must
+     *     broadcast
+     * @return the values, of the broadcast shape
+     */
+    public NDArray sample(NDArray pictures, NDArray offsets) {
+        NDArray sum = part(pictures, offsets, corners.get(0));
+        for (int i = 1; i < corners.size(); i++) {
+            sum = sum.add(part(pictures, offsets, corners.get(i)));
+        }
+        return sum;
+    }
+
+    private static NDArray part(NDArray pictures, NDArray offsets, Corner corner) {
+        NDArray index = corner.index().add(offsets);
+        return pictures.gather(index.flatten(), 0).reshape(index.getShape()).mul(corner.share());
+    }
+
+    /**
+     * One pixel beside each point.
+     *
+     * @param index row-major index into the picture, INT64
+     * @param share its share in the value at the point; 0 where it lies outside
+     */
+    record Corner(NDArray index, NDArray share) {}
+
+    /** The four pixels around each point of a picture of at most 2^24 pixels. */
+    static List<Corner> corners(NDArray x, NDArray y, long height, long width) {
+        NDArray column = EngineArrays.scale(x, (double) width).sub(0.5);
+        NDArray row = EngineArrays.scale(y, (double) height).sub(0.5);
+        NDArray left = column.floor();
+        NDArray top = row.floor();
+        NDArray right = column.sub(left);
+        NDArray bottom = row.sub(top);
+        NDArray[] columns = {left.stopGradient(), left.add(1).stopGradient()};
+        NDArray[] rows = {top.stopGradient(), top.add(1).stopGradient()};
+        NDArray[] across = {right.neg().add(1), right};
+        NDArray[] down = {bottom.neg().add(1), bottom};
+        List<Corner> corners = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            NDArray insideRow = rows[i].clip(0, height - 1);
+            NDArray shareDown = down[i].mul(rows[i].eq(insideRow).toType(DataType.FLOAT32, false));
+            for (int j = 0; j < 2; j++) {
+                NDArray insideColumn = columns[j].clip(0, width - 1);
+                NDArray shareAcross = across[j].mul(columns[j].eq(insideColumn).toType(DataType.FLOAT32, false));
+                NDArray index = insideRow.mul(width).add(insideColumn).toType(DataType.INT64, false);
+                corners.add(new Corner(index, shareDown.mul(shareAcross)));
+            }
+        }
+        return corners;
+    }
+
+    /** Coordinates of random points, 0 to 1: (rows, count). They come from the generator alone, never from the engine's. */
+    public static NDArray random(NDManager manager, SplittableRandom random, int rows, int count) {
+        float[] values = new float[rows * count];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = (random.nextInt() >>> 8) * 0x1p-24f;
+        }
+        return EngineArrays.create(manager, values, new Shape(rows, count));
+    }
+}

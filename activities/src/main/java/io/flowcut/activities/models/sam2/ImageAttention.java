@@ -1,0 +1,126 @@
+package io.flowcut.activities.models.sam2;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Parameter;
+import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Pass;
+
+/**
+ * Attention between the few tokens of a prompt and the thousands of a picture, in either direction. Its four linear maps are
+ * all applied on the side of the prompt, which is the same by the rules of products and a fraction of the work: the picture
+ * itself is never mapped.
+ */
+final class ImageAttention extends Layer {
+    private static final Start NOTHING = Start.constant(0);
+
+    private final Parameter queries;
+    private final Parameter queryShift;
+    private final Parameter keys;
+    private final Parameter keyShift;
+    private final Parameter values;
+    private final Parameter valueShift;
+    private final Parameter mixed;
+    private final Parameter mixedShift;
+    private final int width;
+    private final int heads;
+    private final int each;
+
+    /** @param inner channels of all heads together */
+    ImageAttention(int width, int inner, int heads) {
+        this.width = width;
+        this.heads = heads;
+        each = inner / heads;
+        queries = weight("q_proj.weight", NOTHING, inner, width);
+        queryShift = weight("q_proj.bias", NOTHING, inner);
+        keys = weight("k_proj.weight", NOTHING, inner, width);
+        keyShift = weight("k_proj.bias", NOTHING, inner);
+        values = weight("v_proj.weight", NOTHING, inner, width);
+        valueShift = weight("v_proj.bias", NOTHING, inner);
+        mixed = weight("o_proj.weight", NOTHING, width, inner);
+        mixedShift = weight("o_proj.bias", NOTHING, width);
+    }
+
+    /**
+     * The prompts look at the picture.
+     *
+     * @param tokens (N, T, C)
+     * @param placed (N, P, C), or (1, P, C) when all prompts look at the same: the picture with its places
+     * @param picture the same without places
+     * @return (N, T, C)
+     */
+    NDArray look(Pass pass, NDArray tokens, NDArray placed, NDArray picture) {
+        NDArray asked = heads(pass, tokens, queries, queryShift);
+        // What the keys' shift adds is the same for all of the picture, so it changes nothing.
+        NDArray shares = compare(asked.matMul(split(pass, keys)), placed).softmax(3);
+        NDArray seen = meet(shares, picture);
+        NDArray mapped = seen.matMul(split(pass, values).swapAxes(1, 2)).add(shift(pass, valueShift));
+        return mapped.matMul(outward(pass)).sum(new int[] {1}).add(pass.exact(mixedShift));
+    }
+
+    /**
+     * The picture looks at the prompts.
+     *
+     * @param tokens (N, T, C) with their places
+     * @param plain the same without places
+     * @param placed (N, P, C) or (1, P, C), the picture with its places
+     * @return (N, P, C)
+     */
+    NDArray spread(Pass pass, NDArray tokens, NDArray plain, NDArray placed) {
+        NDArray offered = heads(pass, tokens, keys, keyShift);
+        NDArray always =
+                EngineArrays.scale(offered.matMul(shift(pass, queryShift).swapAxes(1, 2)), factor());
+        NDArray shares = compare(offered.matMul(split(pass, queries)), placed)
+                .add(always)
+                .softmax(2);
+        NDArray given = heads(pass, plain, values, valueShift).matMul(outward(pass));
+        Shape shape = shares.getShape();
+        long rows = shape.get(1) * shape.get(2);
+        return shares.reshape(shape.get(0), rows, shape.get(3))
+                .swapAxes(1, 2)
+                .matMul(given.reshape(shape.get(0), rows, width))
+                .add(pass.exact(mixedShift));
+    }
+
+    private double factor() {
+        return 1 / Math.sqrt(each);
+    }
+
+    /** (heads, C / heads, width): what each head does. */
+    private NDArray split(Pass pass, Parameter map) {
+        return pass.exact(map).reshape(heads, each, width);
+    }
+
+    private NDArray shift(Pass pass, Parameter shift) {
+        return pass.exact(shift).reshape(heads, 1, each);
+    }
+
+    /** (heads, C / heads, width): the way back to all channels. */
+    private NDArray outward(Pass pass) {
+        return pass.exact(mixed).reshape(width, heads, each).transpose(1, 2, 0);
+    }
+
+    /** (N, T, width) to (N, heads, T, C / heads). */
+    private NDArray heads(Pass pass, NDArray tokens, Parameter map, Parameter shift) {
+        return tokens.expandDims(1).matMul(split(pass, map).swapAxes(1, 2)).add(shift(pass, shift));
+    }
+
+    /** (N, heads, T, C) and (N or 1, P, C) to (N, heads, T, P). */
+    private NDArray compare(NDArray tokens, NDArray picture) {
+        Shape shape = tokens.getShape();
+        long pictures = picture.getShape().get(0);
+        return EngineArrays.scale(tokens, factor())
+                .reshape(pictures, -1, width)
+                .matMul(picture.swapAxes(1, 2))
+                .reshape(shape.get(0), shape.get(1), shape.get(2), -1);
+    }
+
+    /** (N, heads, T, P) and (N or 1, P, C) to (N, heads, T, C). */
+    private NDArray meet(NDArray shares, NDArray picture) {
+        Shape shape = shares.getShape();
+        return shares.reshape(picture.getShape().get(0), -1, shape.get(3))
+                .matMul(picture)
+                .reshape(shape.get(0), shape.get(1), shape.get(2), width);
+    }
+}

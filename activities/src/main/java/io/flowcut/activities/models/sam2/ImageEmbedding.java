@@ -1,0 +1,41 @@
+package io.flowcut.activities.models.sam2;
+
+import ai.djl.ndarray.NDArray;
+import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
+
+/** A picture as the network sees it. */
+public final class ImageEmbedding {
+    private final Tensor coarse;
+    private final Tensor middle;
+    private final Tensor fine;
+
+    /**
+     * The same in the engine's memory. Pixels are in the order of {@link Quarters}.
+     *
+     * @param coarse (tokens, channels), one token for 16x16 pixels
+     * @param middle (4 tokens, fewer channels)
+     * @param fine (16 tokens, still fewer channels)
+     */
+    record Features(NDArray coarse, NDArray middle, NDArray fine) {
+        /** Height and width of the coarse picture. */
+        int side() {
+            return (int) Math.round(Math.sqrt((double) coarse.getShape().get(0)));
+        }
+
+        Features withCoarse(NDArray other) {
+            return new Features(other, middle, fine);
+        }
+    }
+
+    ImageEmbedding(Features features) {
+        coarse = EngineArrays.tensor(features.coarse());
+        middle = EngineArrays.tensor(features.middle());
+        fine = EngineArrays.tensor(features.fine());
+    }
+
+    Features in(Pass pass) {
+        return new Features(pass.constant(coarse), pass.constant(middle), pass.constant(fine));
+    }
+}

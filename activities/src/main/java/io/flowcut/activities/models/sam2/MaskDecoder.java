@@ -1,0 +1,140 @@
+package io.flowcut.activities.models.sam2;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDArrays;
+import ai.djl.ndarray.NDList;
+import ai.djl.nn.Activation;
+import ai.djl.nn.Parameter;
+import ai.djl.nn.core.Linear;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layers.LayerNormalization;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.sam2.ImageEmbedding.Features;
+import io.flowcut.activities.models.sam2.TwoWayTransformer.Both;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Draws masks from a picture and prompts (Kirillov et al. 2023), with the finer levels of the picture (Ravi et al., SAM 2:
+ * Segment Anything in Images and Videos, 2024). The mask for prompts that leave nothing open is not drawn.
+ */
+final class MaskDecoder extends Layer {
+    private static final Start NOTHING = Start.constant(0);
+    private static final double EPSILON = 1e-6;
+    /** Before the tokens of the masks come those of the object and of the scores. */
+    private static final int BEFORE_MASKS = 2;
+
+    private final Parameter object;
+    private final Parameter score;
+    private final Parameter masks;
+    private final TwoWayTransformer transformer;
+    private final Pointwise middle;
+    private final Pointwise fine;
+    private final Parameter toMiddle;
+    private final Parameter toMiddleShift;
+    private final LayerNormalization normal;
+    private final Parameter toFine;
+    private final Parameter toFineShift;
+    private final List<Perceptron> pens = new ArrayList<>();
+    private final Perceptron scores;
+    private final Perceptron objectScore;
+
+    /**
+     * What it draws.
+     *
+     * @param masks (N, masks, pixels) in the order of {@link Quarters}
+     * @param scores (N, masks)
+     * @param objectScores (N, 1)
+     * @param tokens (N, masks, C), which drew the masks
+     */
+    record Drawn(NDArray masks, NDArray scores, NDArray objectScores, NDArray tokens) {}
+
+    /** @param config the part of config.json that is about it */
+    MaskDecoder(JsonNode config) {
+        int width = config.path("hidden_size").asInt();
+        int count = 1 + config.path("num_multimask_outputs").asInt();
+        object = weight("obj_score_token.weight", NOTHING, 1, width);
+        score = weight("iou_token.weight", NOTHING, 1, width);
+        masks = weight("mask_tokens.weight", NOTHING, count, width);
+        transformer = part("transformer", new TwoWayTransformer(config));
+        middle = part("conv_s1", new Pointwise(width, width / 4));
+        fine = part("conv_s0", new Pointwise(width, width / 8));
+        toMiddle = weight("upscale_conv1.weight", NOTHING, width, width / 4, 2, 2);
+        toMiddleShift = weight("upscale_conv1.bias", NOTHING, width / 4);
+        normal = part("upscale_layer_norm", new LayerNormalization(width / 4, EPSILON));
+        toFine = weight("upscale_conv2.weight", NOTHING, width / 4, width / 8, 2, 2);
+        toFineShift = weight("upscale_conv2.bias", NOTHING, width / 8);
+        for (int i = 1; i < count; i++) {
+            pens.add(part("output_hypernetworks_mlps." + i, new Perceptron(width, width, width / 8, 3)));
+        }
+        scores = part(
+                "iou_prediction_head",
+                new Perceptron(
+                        width,
+                        config.path("iou_head_hidden_dim").asInt(),
+                        count,
+                        config.path("iou_head_depth").asInt()));
+        objectScore = part("pred_obj_score_head", new Perceptron(width, width, 1, 3));
+    }
+
+    /** What it takes from the middle level of a picture. */
+    Pointwise middle() {
+        return middle;
+    }
+
+    /** What it takes from the finest level. */
+    Pointwise fine() {
+        return fine;
+    }
+
+    /**
+     * Draws the masks of prompts.
+     *
+     * @param places (P, C), where each token of the picture lies
+     * @param prompts their tokens (N, T, C)
+     * @param known what their masks add to the picture, (N, P, C) or (1, 1, C)
+     */
+    Drawn process(Pass pass, Features picture, NDArray places, NDArray prompts, NDArray known) {
+        long count = prompts.getShape().get(0);
+        NDArray own = NDArrays.concat(new NDList(pass.exact(object), pass.exact(score), pass.exact(masks)));
+        long length = own.getShape().get(0);
+        NDArray tokens = own.expandDims(0)
+                .broadcast(count, length, own.getShape().get(1))
+                .concat(prompts, 1);
+        Both both = transformer.process(pass, new Both(tokens, known.add(picture.coarse())), places);
+        NDList drawn = new NDList();
+        for (int i = 0; i < pens.size(); i++) {
+            drawn.add(pens.get(i).apply(pass, token(both, BEFORE_MASKS + 1 + i)));
+        }
+        NDArray pixels = pass.apart(both.picture(), (part, x) -> refine(part, x, picture));
+        return new Drawn(
+                NDArrays.stack(drawn, 1).matMul(pixels.swapAxes(1, 2)),
+                Activation.sigmoid(scores.apply(pass, token(both, 1))).get(":, 1:"),
+                objectScore.apply(pass, token(both, 0)),
+                both.tokens().get(":, {}:{}", BEFORE_MASKS + 1, length));
+    }
+
+    private static NDArray token(Both both, int number) {
+        return both.tokens().get(":, " + number);
+    }
+
+    /** (N, tokens, C) to (N, 16 * tokens, C / 8). */
+    private NDArray refine(Pass pass, NDArray coarse, Features picture) {
+        NDArray x = unfold(pass, coarse, toMiddle, toMiddleShift).addi(picture.middle());
+        x = Activation.gelu(normal.apply(pass, x));
+        return Activation.gelu(unfold(pass, x, toFine, toFineShift).addi(picture.fine()));
+    }
+
+    /** A transposed convolution that makes four pixels of one: (N, pixels, in) to (N, 4 * pixels, out). */
+    private static NDArray unfold(Pass pass, NDArray pixels, Parameter weight, Parameter bias) {
+        NDArray kernel = pass.weight(weight);
+        long in = kernel.getShape().get(0);
+        long out = kernel.getShape().get(1);
+        NDArray matrix = kernel.transpose(2, 3, 1, 0).reshape(4 * out, in);
+        NDArray shift = pass.weight(bias).tile(4);
+        return Linear.linear(pixels, matrix, shift)
+                .singletonOrThrow()
+                .reshape(pixels.getShape().get(0), -1, out);
+    }
+}

@@ -1,0 +1,132 @@
+package io.flowcut.activities.models.sam2;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Activation;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layers.Dense;
+import io.flowcut.activities.models.layers.Layers.LayerNormalization;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.sam2.ImageEmbedding.Features;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lets the tokens of a picture look at what is remembered of an object, so that they show where it is (Ravi et al. 2024). */
+final class MemoryAttention extends Layer {
+    /** What the places of tokens count beside what they show. */
+    private static final double PLACES = 0.1;
+
+    private final List<Block> blocks = new ArrayList<>();
+    private final LayerNormalization normal;
+    private final int width;
+
+    /**
+     * Tokens that are looked at: those of whole pictures first, then those without a place.
+     *
+     * @param keys the values, and when and where each was seen
+     */
+    record Remembered(NDArray keys, NDArray values, int pictures) {}
+
+    /** Turns each pair of channels by an angle. All first ones come out before all second ones, which changes no product of two. */
+    private record Turn(NDArray cos, NDArray sin) {
+        static Turn by(NDArray angles) {
+            return new Turn(angles.cos(), angles.sin());
+        }
+
+        NDArray apply(NDArray tokens) {
+            NDArray first = tokens.get(":, 0::2");
+            NDArray second = tokens.get(":, 1::2");
+            return first.mul(cos).subi(second.mul(sin)).concat(second.mul(cos).addi(first.mul(sin)), 1);
+        }
+    }
+
+    private record Seen(NDArray keys, NDArray values, Turn turn) {}
+
+    /** @param config the network's config.json */
+    MemoryAttention(JsonNode config) {
+        width = config.path("memory_attention_hidden_size").asInt();
+        for (int i = 0; i < config.path("memory_attention_num_layers").asInt(); i++) {
+            blocks.add(part("layers." + i, new Block(width, config)));
+        }
+        normal = part("layer_norm", new LayerNormalization(width));
+    }
+
+    /** Attention with one head, as all sizes of SAM 2 have it here. */
+    private static final class Head extends Layer {
+        private final Dense queries;
+        private final Dense keys;
+        private final Dense values;
+        private final Dense output;
+        private final double scale;
+
+        Head(int width, int seen) {
+            queries = part("q_proj", Perceptron.dense(width, width));
+            keys = part("k_proj", Perceptron.dense(seen, width));
+            values = part("v_proj", Perceptron.dense(seen, width));
+            output = part("o_proj", Perceptron.dense(width, width));
+            scale = 1 / Math.sqrt(width);
+        }
+
+        NDArray apply(Pass pass, NDArray tokens, Turn turn, Seen seen) {
+            NDArray asked = EngineArrays.scale(turn.apply(queries.applyToMany(pass, tokens)), scale);
+            NDArray compared = pass.apart(seen.keys(), (part, x) -> seen.turn().apply(keys.applyToMany(part, x)));
+            NDArray shares = asked.matMul(compared.transpose()).softmax(1);
+            // Shares add up to 1, so values may be mixed before they are widened, for a quarter of the work.
+            return output.applyToMany(pass, values.applyToMany(pass, shares.matMul(seen.values())));
+        }
+    }
+
+    private static final class Block extends Layer {
+        private final LayerNormalization beforeOwn;
+        private final Head own;
+        private final LayerNormalization beforeOthers;
+        private final Head others;
+        private final LayerNormalization beforeWidening;
+        private final Dense widening;
+        private final Dense narrowing;
+
+        Block(int width, JsonNode config) {
+            int hidden =
+                    config.path("memory_attention_feed_forward_hidden_size").asInt();
+            beforeOwn = part("layer_norm1", new LayerNormalization(width));
+            own = part("self_attn", new Head(width, width));
+            beforeOthers = part("layer_norm2", new LayerNormalization(width));
+            others = part(
+                    "cross_attn_image",
+                    new Head(
+                            width, config.path("memory_encoder_output_channels").asInt()));
+            beforeWidening = part("layer_norm3", new LayerNormalization(width));
+            widening = part("linear1", Perceptron.dense(width, hidden));
+            narrowing = part("linear2", Perceptron.dense(hidden, width));
+        }
+
+        NDArray apply(Pass pass, NDArray tokens, Turn turn, Seen memory) {
+            NDArray normal = beforeOwn.apply(pass, tokens);
+            NDArray x = own.apply(pass, normal, turn, new Seen(normal, normal, turn))
+                    .addi(tokens);
+            x = others.apply(pass, beforeOthers.apply(pass, x), turn, memory).addi(x);
+            return narrowing
+                    .applyToMany(pass, Activation.relu(widening.applyToMany(pass, beforeWidening.apply(pass, x))))
+                    .addi(x);
+        }
+    }
+
+    /** The coarse picture, with the object marked in it. */
+    NDArray process(Pass pass, Features picture, Remembered memory) {
+        NDArray angles = SineEncoding.turns(pass, picture.side(), width);
+        NDArray placed = angles.tile(new long[] {memory.pictures(), 1});
+        long unplaced = memory.keys().getShape().get(0) - placed.getShape().get(0);
+        Turn turn = Turn.by(angles);
+        Seen seen = new Seen(
+                memory.keys(),
+                memory.values(),
+                Turn.by(placed.concat(pass.manager().zeros(new Shape(unplaced, width / 2)))));
+        NDArray x = picture.coarse().add(EngineArrays.scale(SineEncoding.places(pass, picture.side(), width), PLACES));
+        for (Block block : blocks) {
+            x = pass.apart(x, (part, tokens) -> block.apply(part, tokens, turn, seen));
+        }
+        return normal.apply(pass, x);
+    }
+}

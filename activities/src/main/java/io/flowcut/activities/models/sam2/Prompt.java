@@ -1,0 +1,39 @@
+package io.flowcut.activities.models.sam2;
+
+/**
+ * Says which object is meant.
+ *
+ * @param points x and y of each point in turn, in pixels of the picture that the network sees
+ * @param labels one for each point: {@link #ON}, {@link #OFF}, or {@link #TOP_LEFT} and then {@link #BOTTOM_RIGHT} of a box,
+ *     after all other points
+ */
+public record Prompt(float[] points, int[] labels) {
+    /** A point that is not on the object. */
+    public static final int OFF = 0;
+    /** A point on the object. */
+    public static final int ON = 1;
+
+    public static final int TOP_LEFT = 2;
+    public static final int BOTTOM_RIGHT = 3;
+
+    public Prompt {
+        if (points.length != 2 * labels.length) {
+            throw new IllegalArgumentException(points.length + " coordinates for " + labels.length + " labels");
+        }
+        for (int label : labels) {
+            if (label < OFF || label > BOTTOM_RIGHT) {
+                throw new IllegalArgumentException("a point has the label " + label);
+            }
+        }
+    }
+
+    /** A point on the object. */
+    public static Prompt point(float x, float y) {
+        return new Prompt(new float[] {x, y}, new int[] {ON});
+    }
+
+    /** A box around the object. */
+    public static Prompt box(float left, float top, float right, float bottom) {
+        return new Prompt(new float[] {left, top, right, bottom}, new int[] {TOP_LEFT, BOTTOM_RIGHT});
+    }
+}

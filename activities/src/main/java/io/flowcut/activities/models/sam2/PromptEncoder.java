@@ -1,0 +1,62 @@
+package io.flowcut.activities.models.sam2;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.nn.Parameter;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Pass;
+
+/** Makes tokens of points and boxes (Kirillov et al., Segment Anything, 2023). */
+final class PromptEncoder extends Layer {
+    private static final Start NOTHING = Start.constant(0);
+
+    private final PositionEncoding places;
+    private final Parameter kinds;
+    private final Parameter noPoint;
+    private final Parameter noMask;
+
+    private final int width;
+
+    /** @param config the part of config.json that is about it */
+    PromptEncoder(JsonNode config) {
+        width = config.path("hidden_size").asInt();
+        places = part("shared_embedding", new PositionEncoding(width));
+        kinds = weight(
+                "point_embed.weight",
+                NOTHING,
+                config.path("num_point_embeddings").asInt(),
+                width);
+        noPoint = weight("not_a_point_embed.weight", NOTHING, 1, width);
+        noMask = weight("no_mask_embed.weight", NOTHING, 1, width);
+    }
+
+    /**
+     * The tokens of a prompt.
+     *
+     * @param side height and width of the picture
+     * @return (1, tokens, channels)
+     */
+    NDArray tokens(Pass pass, Prompt prompt, int side) {
+        int points = prompt.labels().length;
+        NDArray end = pass.exact(noPoint);
+        if (points == 0) {
+            // As the network was trained: no point, and the end of the points.
+            return end.concat(end).expandDims(0);
+        }
+        int known = Math.toIntExact(kinds.getArray().getShape().get(0));
+        float[] at = new float[2 * points];
+        float[] labels = new float[known * points];
+        for (int i = 0; i < points; i++) {
+            at[2 * i] = (prompt.points()[2 * i] + 0.5f) / side;
+            at[2 * i + 1] = (prompt.points()[2 * i + 1] + 0.5f) / side;
+            labels[known * i + prompt.labels()[i]] = 1;
+        }
+        NDArray kind = pass.constant(labels, points, known).matMul(pass.exact(kinds));
+        return places.apply(pass, at).add(kind).concat(end).expandDims(0);
+    }
+
+    /** What tells the picture that a prompt has no mask: (1, 1, channels). */
+    NDArray noMask(Pass pass) {
+        return pass.exact(noMask).reshape(1, 1, width);
+    }
+}

@@ -1,0 +1,105 @@
+package io.flowcut.activities.models.sam2;
+
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.DataType;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.store.TransformersConfig;
+import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * SAM 2.1 (Ravi et al., SAM 2: Segment Anything in Images and Videos, 2024): draws the outline of what points or a box mean,
+ * and finds the same object in other pictures. Computed from the weights that its authors published. Not thread-safe.
+ */
+public final class Sam implements AutoCloseable {
+    private static final Prompt NO_PROMPT = new Prompt(new float[0], new int[0]);
+
+    private final NDManager manager;
+    private final SamNetwork network;
+
+    private Sam(NDManager manager, SamNetwork network) {
+        this.manager = manager;
+        this.network = network;
+    }
+
+    /**
+     * Loads a network.
+     *
+     * @param manager of the device that it shall run on; closed with it
+     * @param weights model.safetensors, with config.json beside it
+     * @throws FlowCutException of type BadInput when they do not belong together, or are of another kind of network
+     */
+    public static Sam load(NDManager manager, Path weights) {
+        try {
+            JsonNode config = config(weights.resolveSibling(TransformersConfig.FILE));
+            SamNetwork network = new SamNetwork(config);
+            network.start(manager, 0);
+            WeightsFile.load(weights, network.arrays());
+            return new Sam(manager, network);
+        } catch (RuntimeException e) {
+            manager.close();
+            throw e;
+        }
+    }
+
+    private static JsonNode config(Path file) {
+        JsonNode config = TransformersConfig.read(file);
+        if (!config.path("model_type").asText().startsWith("sam2")) {
+            throw FlowCutException.badInput(file.toString(), "not of SAM 2, such as facebook/sam2.1-hiera-tiny");
+        }
+        return config;
+    }
+
+    /**
+     * Looks at a picture, which takes far longer than to draw masks in it.
+     *
+     * @param picture (1, 3, S, S) with a multiple of 32 for S, less the mean and divided by the deviation of ImageNet
+     */
+    public ImageEmbedding see(Tensor picture) {
+        int length = picture.length(picture.shape().length - 1);
+        if (length % (2 * SamNetwork.TOKEN) != 0
+                || !Arrays.equals(picture.shape(), new long[] {1, 3, length, length})) {
+            throw new IllegalArgumentException("a picture of the shape " + picture);
+        }
+        return compute(pass -> new ImageEmbedding(network.see(pass, pass.constant(picture))));
+    }
+
+    /** What a prompt may mean in a picture. */
+    public List<Proposal> propose(ImageEmbedding seen, Prompt prompt) {
+        return compute(pass -> network.draw(pass, network.unknown(pass, seen.in(pass)), prompt));
+    }
+
+    /** Remembers an object as it is in a picture. */
+    public Memory remember(ImageEmbedding seen, Proposal object) {
+        return compute(pass -> new Memory(
+                EngineArrays.tensor(network.remember(pass, seen.in(pass), object.logits())), object.pointer()));
+    }
+
+    /**
+     * Where an object may be in a picture.
+     *
+     * @param shown of the picture that says which object is meant
+     * @param recent of up to six pictures that it was followed through, the nearest first
+     */
+    public List<Proposal> follow(ImageEmbedding seen, Memory shown, List<Memory> recent) {
+        return compute(pass -> network.draw(pass, network.knowing(pass, seen.in(pass), shown, recent), NO_PROMPT));
+    }
+
+    private <T> T compute(Function<Pass, T> work) {
+        try (NDManager scope = manager.newSubManager()) {
+            return Pass.withoutGradients(() -> work.apply(new Pass(scope, DataType.FLOAT32)));
+        }
+    }
+
+    @Override
+    public void close() {
+        manager.close();
+    }
+}

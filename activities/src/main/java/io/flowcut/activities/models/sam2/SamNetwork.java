@@ -1,0 +1,132 @@
+package io.flowcut.activities.models.sam2;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDArrays;
+import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Activation;
+import ai.djl.nn.Parameter;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layers;
+import io.flowcut.activities.models.layers.Layers.Dense;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.sam2.ImageEmbedding.Features;
+import io.flowcut.activities.models.sam2.MaskDecoder.Drawn;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The parts of SAM 2. Weights have the names that they have on the Hugging Face hub. */
+final class SamNetwork extends Layer {
+    /** Pixels along the side of a token of the coarse picture. */
+    static final int TOKEN = 16;
+
+    private final HieraBackbone backbone;
+    private final FeaturePyramid pyramid;
+    private final Parameter noMemory;
+    private final PositionEncoding places;
+    private final PromptEncoder prompts;
+    private final MaskDecoder decoder;
+    private final MemoryEncoder memories;
+    private final MemoryAttention attention;
+    private final Perceptron pointers;
+
+    /** What tells a memory's age: of the last picture first, of the one that the object was shown in last. */
+    private final Parameter ages;
+
+    private final Dense pointerAges;
+    private final int oldestPointer;
+
+    /** @param config its config.json */
+    SamNetwork(JsonNode config) {
+        JsonNode vision = config.path("vision_config");
+        int width = vision.path("fpn_hidden_size").asInt();
+        backbone = part("vision_encoder.backbone", new HieraBackbone(vision.path("backbone_config")));
+        pyramid = part("vision_encoder.neck", new FeaturePyramid(vision));
+        noMemory = weight("no_memory_embedding", Start.constant(0), 1, 1, width);
+        places = part("shared_image_embedding", new PositionEncoding(width));
+        prompts = part("prompt_encoder", new PromptEncoder(config.path("prompt_encoder_config")));
+        decoder = part("mask_decoder", new MaskDecoder(config.path("mask_decoder_config")));
+        int remembered = config.path("memory_encoder_output_channels").asInt();
+        memories = part("memory_encoder", new MemoryEncoder(config));
+        attention = part("memory_attention", new MemoryAttention(config));
+        pointers = part("object_pointer_proj", new Perceptron(width, width, width, 3));
+        ages = weight(
+                "memory_temporal_positional_encoding",
+                Start.constant(0),
+                config.path("num_maskmem").asInt(),
+                1,
+                1,
+                remembered);
+        pointerAges = part("temporal_positional_encoding_projection_layer", Perceptron.dense(width, remembered));
+        oldestPointer = config.path("max_object_pointers_in_encoder").asInt() - 1;
+    }
+
+    /** @param picture (1, 3, H, W), normalised */
+    Features see(Pass pass, NDArray picture) {
+        List<NDArray> levels = backbone.process(pass, picture);
+        NDArray coarse = pyramid.level(pass, levels, 2);
+        int side = Math.toIntExact(coarse.getShape().get(0));
+        NDArray fine = pyramid.level(pass, levels, 0, decoder.fine()).expandDims(0);
+        return new Features(
+                coarse.reshape(side * side, -1),
+                Quarters.once(pyramid.level(pass, levels, 1, decoder.middle())),
+                Quarters.twice(fine).squeeze(0));
+    }
+
+    /** A picture of which nothing is known before it is prompted. */
+    Features unknown(Pass pass, Features picture) {
+        return picture.withCoarse(picture.coarse().add(pass.exact(noMemory).squeeze(0)));
+    }
+
+    /** A picture in which an object is looked for; see {@link Sam#follow}. */
+    Features knowing(Pass pass, Features picture, Memory shown, List<Memory> recent) {
+        NDList values = new NDList();
+        NDList marks = new NDList();
+        int channels = shown.tokens().length(1);
+        NDArray where = SineEncoding.places(pass, picture.side(), channels);
+        for (int age = 0; age <= recent.size(); age++) {
+            Memory memory = age == 0 ? shown : recent.get(age - 1);
+            // The tokens of all pictures stand before all pointers.
+            values.add(age, pass.constant(memory.tokens()));
+            marks.add(age, where.add(pass.exact(ages).get(age - 1).squeeze(0)));
+            int width = memory.pointer().length;
+            NDArray when = pointerAges.apply(pass, SineEncoding.time(pass, age / (double) oldestPointer, width));
+            values.add(pass.constant(memory.pointer(), width / channels, channels));
+            marks.add(when.broadcast(width / channels, channels));
+        }
+        NDArray all = NDArrays.concat(values);
+        return picture.withCoarse(attention.process(
+                pass,
+                picture,
+                new MemoryAttention.Remembered(all.add(NDArrays.concat(marks)), all, 1 + recent.size())));
+    }
+
+    /** The tokens of a {@link Memory} of a mask. */
+    NDArray remember(Pass pass, Features picture, float[] logits) {
+        long side = (long) TOKEN * picture.side();
+        NDArray mask = Layers.scale(pass.constant(logits, 1, 1, side / 4, side / 4), new Shape(side, side));
+        return memories.process(pass, picture.coarse(), Activation.sigmoid(mask).reshape(1, side, side, 1));
+    }
+
+    List<Proposal> draw(Pass pass, Features picture, Prompt asked) {
+        int side = picture.side();
+        Drawn drawn = decoder.process(
+                pass,
+                picture,
+                places.grid(pass, side),
+                prompts.tokens(pass, asked, TOKEN * side),
+                prompts.noMask(pass));
+        NDArray masks = Quarters.undo(drawn.masks(), side);
+        NDArray objects = pointers.apply(pass, drawn.tokens());
+        float[] scores = drawn.scores().toFloatArray();
+        float presence = drawn.objectScores().toFloatArray()[0];
+        return IntStream.range(0, scores.length)
+                .mapToObj(i -> new Proposal(
+                        masks.get(0, i).toFloatArray(),
+                        scores[i],
+                        presence,
+                        objects.get(0, i).toFloatArray()))
+                .toList();
+    }
+}

@@ -1,0 +1,295 @@
+package io.flowcut.activities.models.store;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+
+/**
+ * What is known of a model: card.json in its folder. docs/models.md lists the keys, and what they are when they are left out.
+ *
+ * @param name of the model in the cache: letters, digits, dot, dash and underscore, at most 100
+ * @param sha256 digest of the model file; absent only in folders that nothing vouches for
+ * @param patch side of a token in pixels, at most 256; 0 for flow
+ * @param dimension features of a token, at most 65536; 0 for flow
+ * @param updates recurrent updates that are built into a flow model; 0 for features and where unknown
+ * @param alike whether all tokens have so much in common that it must be taken away before they are compared
+ */
+public record ModelCard(
+        @JsonProperty(required = true) String name,
+        @JsonProperty(required = true) Kind kind,
+        @JsonUnwrapped Origin origin,
+        @JsonProperty(required = true) String file,
+        Optional<String> sha256,
+        @JsonProperty(required = true) Precision precision,
+        @JsonUnwrapped Input input,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int patch,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int dimension,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int updates,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean alike,
+        @JsonProperty(required = true) List<GoldenPair> goldens) {
+    private static final int SCHEMA = 1;
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .addModule(new Jdk8Module())
+            .defaultPropertyInclusion(
+                    JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+            .enable(SerializationFeature.INDENT_OUTPUT)
+            .build();
+    /** What a card need not say: pictures go in as numbers from 0 to 1. */
+    private static final String DEFAULTS = """
+            {"schema": 1, "architecture": "unknown", "source": "unknown", "licence": "unknown", "precision": "fp32",
+             "mean": [0, 0, 0], "std": [1, 1, 1], "goldens": []}""";
+
+    private static final int FLOW_MULTIPLE = 8;
+
+    private static final int LARGEST_PATCH = 256;
+    private static final int LARGEST_DIMENSION = 1 << 16;
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+
+    public ModelCard {
+        goldens = List.copyOf(goldens);
+        if (!isName(name)) {
+            throw new IllegalArgumentException("name: " + name + " is none; allowed: " + NAME);
+        }
+        if (!isName(file)) {
+            throw new IllegalArgumentException("file: " + file + " is no name of a file in the folder");
+        }
+        if (sha256.isPresent() && !Sha256.isDigest(sha256.get())) {
+            throw new IllegalArgumentException("sha256: not 64 lower-case hexadecimal digits");
+        }
+        if (kind == Kind.FEATURES && (patch < 1 || dimension < 1)) {
+            throw new IllegalArgumentException("patch and dimension must be at least 1");
+        }
+        if (patch > LARGEST_PATCH || dimension > LARGEST_DIMENSION) {
+            throw new IllegalArgumentException(
+                    "patch and dimension must be at most " + LARGEST_PATCH + " and " + LARGEST_DIMENSION);
+        }
+        for (GoldenPair golden : goldens) {
+            if (golden.inputs().size() != kind.pictures()) {
+                throw new IllegalArgumentException("goldens: one without " + kind.pictures() + " inputs");
+            }
+        }
+    }
+
+    /**
+     * Reads a card. Unknown keys are passed over, so that newer programs may add some.
+     *
+     * @param source names the card in messages
+     * @throws FlowCutException of type MissingModel when it is none
+     */
+    public static ModelCard read(byte[] json, String source) {
+        String cause;
+        try {
+            ObjectNode card = (ObjectNode) MAPPER.readTree(DEFAULTS);
+            JsonNode given = MAPPER.readTree(json);
+            card.put("multiple", Math.max(1, given.path("patch").asInt(FLOW_MULTIPLE)));
+            given.properties().forEach(key -> card.set(key.getKey(), key.getValue()));
+            if (card.path("schema").asInt() == SCHEMA) {
+                return MAPPER.treeToValue(card, ModelCard.class);
+            }
+            cause = "schema " + card.path("schema") + "; this program reads " + SCHEMA;
+        } catch (JsonMappingException e) {
+            // What the records below say of their values comes as the cause.
+            cause = e.getCause() == null ? e.getOriginalMessage() : e.getCause().getMessage();
+        } catch (IOException e) {
+            cause = "not JSON";
+        }
+        throw new FlowCutException(
+                ErrorType.MISSING_MODEL,
+                source + ": not a model card: "
+                        + String.valueOf(cause).lines().findFirst().orElse(""));
+    }
+
+    /** The card as JSON; reading it gives an equal one. */
+    public byte[] json() {
+        ObjectNode node = MAPPER.createObjectNode().put("schema", SCHEMA);
+        node.setAll((ObjectNode) MAPPER.valueToTree(this));
+        return (node.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Whether a text may name a model, or a file in its folder. */
+    public static boolean isName(String text) {
+        return NAME.matcher(text).matches();
+    }
+
+    /** The same under another name, with the digest that the file has, and with whether something vouched for it. */
+    public ModelCard as(String otherName, String digest, boolean unverified) {
+        Origin verdict = new Origin(
+                origin.architecture,
+                origin.source,
+                origin.licence,
+                origin.weightsSha256,
+                origin.randomSeed,
+                unverified);
+        return new ModelCard(
+                otherName,
+                kind,
+                verdict,
+                file,
+                Optional.of(digest),
+                precision,
+                input,
+                patch,
+                dimension,
+                updates,
+                alike,
+                goldens);
+    }
+
+    /** The same with pictures that go in as this says. */
+    public ModelCard with(Input other) {
+        return new ModelCard(
+                name, kind, origin, file, sha256, precision, other, patch, dimension, updates, alike, goldens);
+    }
+
+    /** The same of a network whose tokens are all alike. */
+    public ModelCard withAlikeTokens() {
+        return new ModelCard(
+                name, kind, origin, file, sha256, precision, input, patch, dimension, updates, true, goldens);
+    }
+
+    /** What a model computes. */
+    public enum Kind {
+        /** Two pictures (B, 3, H, W) in, flow (B, 2, H, W) in pixels from the first to the second out. */
+        FLOW,
+        /** A picture (B, 3, H, W) in; token features (B, N, D) in row-major order of the grid, or (B, D, h, w), out. */
+        FEATURES,
+        /** A picture and hints at an object in; its outline out. */
+        OUTLINE;
+
+        /** Pictures that a model takes at a time. */
+        public int pictures() {
+            return this == FLOW ? 2 : 1;
+        }
+
+        /** The word that stands for it in cards. */
+        @JsonValue
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The numbers that a model computes with. Inputs and outputs are float32 in every case. */
+    public enum Precision {
+        FP32,
+        FP16,
+        BF16,
+        /** Matrix products of eight-bit integers, quantised as the network runs. */
+        INT8;
+
+        /** The word that stands for it in cards. */
+        @JsonValue
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * Where a model comes from.
+     *
+     * @param architecture name in the library that defines it, such as vit_small_patch8_224.dino
+     * @param source where the weights come from, in words or as a URL
+     * @param licence of the weights; SPDX identifier where there is one
+     * @param weightsSha256 digest of the checkpoint that was exported, where it is known
+     * @param randomSeed present for random weights, which compute nothing useful and exist to test and to time
+     * @param unverified true when the model was accepted although no digest vouched for it
+     */
+    public record Origin(
+            @JsonProperty(required = true) String architecture,
+            @JsonProperty(required = true) String source,
+            @JsonProperty(required = true) String licence,
+            Optional<String> weightsSha256,
+            @JsonProperty("seed") OptionalLong randomSeed,
+            boolean unverified) {
+        @JsonProperty
+        boolean randomWeights() {
+            return randomSeed.isPresent();
+        }
+    }
+
+    /**
+     * What a model takes: float32 pictures (B, 3, H, W), red first, of any size that is a multiple of {@code multiple}
+     * unless a fixed size is given. A grey level v in [0, 255] of channel c goes in as {@code (v / 255 - mean[c]) /
+     * std[c]}; a mean and deviation of 0.5 thus give [-1, 1].
+     *
+     * @param mean one number a channel, of pictures scaled to [0, 1]
+     * @param std one number a channel, not 0
+     * @param multiple H and W must be multiples of this, at most 1024; 1 when the model pads by itself
+     * @param fixedSize the only size that the model takes, when it takes only one; at most 8192 each way. Such a model gets
+     *     one picture, or one pair, at a time
+     */
+    public record Input(
+            @JsonProperty(required = true) List<Double> mean,
+            @JsonProperty(required = true) List<Double> std,
+            @JsonProperty(required = true) int multiple,
+            Optional<ImageSize> fixedSize) {
+        /** The mean and deviation of ImageNet, which DINO's models were trained with. */
+        public static final List<Double> IMAGENET_MEAN = List.of(0.485, 0.456, 0.406);
+
+        public static final List<Double> IMAGENET_STD = List.of(0.229, 0.224, 0.225);
+        /** As mean and as deviation: pictures in [-1, 1], which RAFT was trained with. */
+        public static final List<Double> SYMMETRIC = List.of(0.5, 0.5, 0.5);
+
+        private static final int LARGEST_SIDE = 8192;
+        private static final int LARGEST_MULTIPLE = 1024;
+
+        public Input {
+            mean = List.copyOf(mean);
+            std = List.copyOf(std);
+            if (mean.size() != 3 || std.size() != 3) {
+                throw new IllegalArgumentException("mean and std must have 3 numbers each");
+            }
+            if (std.stream().anyMatch(deviation -> !(deviation > 0))) {
+                throw new IllegalArgumentException("std must be above 0: " + std);
+            }
+            if (multiple < 1 || multiple > LARGEST_MULTIPLE) {
+                throw new IllegalArgumentException("multiple must be from 1 to " + LARGEST_MULTIPLE + ": " + multiple);
+            }
+            fixedSize.ifPresent(size -> {
+                if (Math.max(size.height(), size.width()) > LARGEST_SIDE) {
+                    throw new IllegalArgumentException(
+                            "fixedSize must be at most " + LARGEST_SIDE + " each way: " + size);
+                }
+            });
+        }
+
+        /** The same with pictures that are normalised in another way. */
+        public Input normalised(List<Double> otherMean, List<Double> otherStd) {
+            return new Input(otherMean, otherStd, multiple, fixedSize);
+        }
+    }
+
+    /**
+     * Inputs and the output that the exporting program computed from them.
+     *
+     * @param inputs float32 .npy files in the model's folder, one an input, normalised already
+     * @param tolerance largest allowed difference over the largest magnitude in the output
+     */
+    public record GoldenPair(List<String> inputs, String output, double tolerance) {
+        public GoldenPair {
+            inputs = List.copyOf(inputs);
+            if (!(tolerance > 0)) {
+                throw new IllegalArgumentException("tolerance must be above 0: " + tolerance);
+            }
+        }
+    }
+}

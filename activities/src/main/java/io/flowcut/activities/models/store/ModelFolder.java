@@ -1,0 +1,156 @@
+package io.flowcut.activities.models.store;
+
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A folder with a model:
+ *
+ * <pre>
+ * model.pt or model.onnx   TorchScript or ONNX; float32 in and out
+ * card.json                what is known of the model, see {@link ModelCard}
+ * golden/                  inputs and outputs as .npy
+ * </pre>
+ */
+public record ModelFolder(Path path, ModelCard card, Engine engine) {
+    public static final String CARD = "card.json";
+
+    /** A card beyond this is none. */
+    private static final long LARGEST_CARD = 1 << 20;
+
+    /** The engine of DJL that a model file is for. */
+    public enum Engine {
+        PYTORCH("PyTorch", ".pt"),
+        ONNX_RUNTIME("OnnxRuntime", ".onnx"),
+        /** Weights alone, of a network that FlowCut computes by itself. */
+        WEIGHTS("PyTorch", ".safetensors");
+
+        private final String djlName;
+        private final String suffix;
+
+        Engine(String djlName, String suffix) {
+            this.djlName = djlName;
+            this.suffix = suffix;
+        }
+
+        /** The engine for a file of that name; empty for what is no model. */
+        public static Optional<Engine> of(String fileName) {
+            return Arrays.stream(values())
+                    .filter(engine -> fileName.toLowerCase(Locale.ROOT).endsWith(engine.suffix))
+                    .findFirst();
+        }
+
+        /** The engine's name in DJL, as {@code Criteria.optEngine} takes it. */
+        public String djlName() {
+            return djlName;
+        }
+
+        public String suffix() {
+            return suffix;
+        }
+    }
+
+    /**
+     * Reads what a folder says of its model. The model file must be there; whether its digest is right is left to
+     * {@link #checkDigest()}.
+     *
+     * @throws FlowCutException of type MissingModel with one line that names the file and the cause
+     */
+    public static ModelFolder open(Path folder) {
+        if (!Files.isDirectory(folder)) {
+            throw missing(folder, "no such model folder");
+        }
+        Path cardFile = folder.resolve(CARD);
+        ModelCard card = ModelCard.read(read(cardFile), cardFile.toString());
+        Engine engine = Engine.of(card.file())
+                .orElseThrow(() -> missing(cardFile, "file: " + card.file() + " is neither a .pt nor an .onnx"));
+        ModelFolder model = new ModelFolder(folder, card, engine);
+        if (!Files.isRegularFile(model.modelFile())) {
+            throw missing(model.modelFile(), "no such model file");
+        }
+        return model;
+    }
+
+    public Path modelFile() {
+        return path.resolve(card.file());
+    }
+
+    /** The model's name in DJL: the file without its ending. */
+    public String modelName() {
+        return card.file().substring(0, card.file().length() - engine.suffix().length());
+    }
+
+    /**
+     * The digest that the card gives: 64 hexadecimal digits.
+     *
+     * @throws FlowCutException of type MissingModel when it gives none
+     */
+    public String digest() {
+        return card.sha256().orElseThrow(() -> missing(path.resolve(CARD), "gives no sha256 of the model file"));
+    }
+
+    /**
+     * Reads the whole model file and holds it against the card.
+     *
+     * @throws FlowCutException of type MissingModel when the digest is another or missing
+     */
+    public void checkDigest() {
+        String expected = digest();
+        String actual = actualDigest();
+        if (!actual.equals(expected)) {
+            throw missing(modelFile(), "SHA-256 is " + actual + ", but the card says " + expected);
+        }
+    }
+
+    public String actualDigest() {
+        try {
+            return Sha256.of(modelFile());
+        } catch (IOException e) {
+            throw missing(modelFile(), "cannot be read: " + e.getMessage());
+        }
+    }
+
+    /**
+     * A file of the folder by its relative name.
+     *
+     * @throws FlowCutException of type MissingModel when the name leads out of the folder or there is no such file
+     */
+    public Path resolve(String relative) {
+        // Absolute, for the folder "." has no name that others could start with.
+        Path folder = path.toAbsolutePath().normalize();
+        Path file = folder.resolve(relative).normalize();
+        if (!file.startsWith(folder) || !Files.isRegularFile(file)) {
+            throw missing(path.resolve(CARD), "no file " + relative + " in the folder");
+        }
+        return file;
+    }
+
+    public static boolean isModelFolder(Path folder) {
+        return Files.isRegularFile(folder.resolve(CARD));
+    }
+
+    private static byte[] read(Path card) {
+        try {
+            if (!Files.isRegularFile(card)) {
+                throw missing(card, "no such file, so this is no model folder");
+            }
+            if (Files.size(card) > LARGEST_CARD) {
+                throw missing(card, "longer than " + LARGEST_CARD + " bytes");
+            }
+            return Files.readAllBytes(card);
+        } catch (IOException e) {
+            throw missing(card, "cannot be read: " + e.getMessage());
+        }
+    }
+
+    private static FlowCutException missing(Path file, String cause) {
+        return new FlowCutException(ErrorType.MISSING_MODEL, file + ": " + cause);
+    }
+}

@@ -1,0 +1,271 @@
+package io.flowcut.activities.models.store.install;
+
+import io.flowcut.activities.models.hub.HuggingFaceHub;
+import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelCard.GoldenPair;
+import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.TransformersConfig;
+import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
+import io.flowcut.activities.models.store.install.ModelTrial.Finding;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Brings models into the cache. Everything happens in a folder beside the models; only a model whose digest is right, that
+ * loads, and that does what its card and its golden pairs say is moved to its name. The user may force one that does not.
+ */
+public final class ModelAdder {
+    private static final Pattern GOLDEN_NAME = Pattern.compile("[A-Za-z0-9._/-]+");
+
+    private final CacheFolders folders;
+    private final FileSystem files;
+    private final ModelTrial trial;
+    private final HubModels hub;
+
+    /** @param hub models that are named as the Hugging Face hub names them */
+    public ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, HubModels hub) {
+        this.folders = new CacheFolders(cache);
+        this.files = files;
+        this.trial = trial;
+        this.hub = hub;
+    }
+
+    /**
+     * What to add.
+     *
+     * @param uri a model folder, .pt or .onnx: a path, file: or s3:; or the name of a model of the Hugging Face hub
+     * @param sha256 expected digest of the model file
+     * @param name in the cache; else the card's or the file's
+     * @param card card.json for a file
+     * @param force whether to take it although a digest is missing or wrong, or it does not do what its card says
+     * @param replace whether another model of that name may go
+     */
+    public record Request(
+            String uri,
+            Optional<String> sha256,
+            Optional<String> name,
+            Optional<Path> card,
+            boolean force,
+            boolean replace) {}
+
+    /**
+     * A model that was added.
+     *
+     * @param replaced whether a model of that name was there
+     */
+    public record Added(ModelCard card, boolean replaced, List<Comparison> comparisons, Finding finding) {}
+
+    /**
+     * A model folder in the making.
+     *
+     * @param guessed whether the card was made here, from what the file does
+     */
+    private record Draft(Path folder, ModelCard card, boolean guessed) {}
+
+    /**
+     * Adds a model.
+     *
+     * @throws FlowCutException of type MissingModel with one line when it is refused; the cache is then as before
+     */
+    public Added add(Request request) {
+        Location source = Location.of(request.uri());
+        boolean isThere = source.path().isEmpty() || files.stat(source).isPresent();
+        boolean atHub = !isThere && HuggingFaceHub.isName(request.uri());
+        if (!isThere && !atHub) {
+            throw refused(source, "no such file or folder");
+        }
+        Path work = folders.work();
+        try {
+            Path folder = Files.createDirectory(work.resolve("model"));
+            if (atHub) {
+                return finish(fromHub(request, folder), request);
+            }
+            Optional<ModelFolder.Engine> engine = ModelFolder.Engine.of(source.name())
+                    // Which network they belong to stands beside them.
+                    .filter(one -> one != ModelFolder.Engine.WEIGHTS);
+            return finish(
+                    engine.isPresent()
+                            ? fromFile(request, source, folder, engine.get())
+                            : fromFolder(request, source, folder),
+                    request);
+        } catch (IOException e) {
+            throw FlowCutException.storage(source.toString(), "cannot be added: " + e.getMessage(), e);
+        } catch (FlowCutException e) {
+            // The user knows where the model comes from and not the folder that it is tried out in.
+            String message = String.valueOf(e.getMessage())
+                    .replaceAll(
+                            Pattern.quote(work.toString()) + "[^\\s:,]*", Matcher.quoteReplacement(source.toString()));
+            throw new FlowCutException(e.type(), message, e);
+        } finally {
+            CacheFolders.remove(work);
+        }
+    }
+
+    private Draft fromHub(Request request, Path folder) throws IOException {
+        ModelCard card = hub.fetch(request.uri(), folder);
+        String digest = card.sha256().orElseThrow();
+        Location source = Location.of(request.uri());
+        boolean right = isExpected(request, source, digest, request.sha256());
+        return new Draft(folder, card.as(checked(request.name().orElse(card.name())), digest, !right), false);
+    }
+
+    /** Takes the files that the card names and no others. */
+    private Draft fromFolder(Request request, Location source, Path folder) throws IOException {
+        if (source.path().filter(Files::isRegularFile).isPresent()) {
+            throw refused(
+                    source,
+                    source.name().matches(".*\\.(pth|safetensors)")
+                            ? "weights alone are no model; give its name at the Hugging Face hub, or make one by"
+                                    + " tools/models/export_models.py --checkpoint"
+                            : "not a .pt, .onnx or model folder");
+        }
+        Location cardFile = source.resolve(ModelFolder.CARD);
+        ModelCard card = ModelCard.read(Files.readAllBytes(fetch(cardFile, folder)), cardFile.toString());
+        Location modelFile = source.resolve(card.file());
+        String digest = Sha256.of(fetch(modelFile, folder));
+        boolean right = isExpected(request, modelFile, digest, request.sha256().or(card::sha256));
+        Set<String> others = new LinkedHashSet<>();
+        if (card.file().endsWith(ModelFolder.Engine.WEIGHTS.suffix())) {
+            others.add(TransformersConfig.FILE);
+        }
+        for (GoldenPair golden : card.goldens()) {
+            others.addAll(golden.inputs());
+            others.add(golden.output());
+        }
+        for (String name : others) {
+            Path target = folder.resolve(name).normalize();
+            if (!GOLDEN_NAME.matcher(name).matches() || !target.startsWith(folder) || Files.exists(target)) {
+                throw refused(cardFile, name + " is no file of its own in the folder");
+            }
+            fetch(source.resolve(name), Files.createDirectories(target.getParent()));
+        }
+        String name = request.name().orElse(card.name());
+        return new Draft(folder, card.as(checked(name), digest, !right), false);
+    }
+
+    private Draft fromFile(Request request, Location source, Path folder, ModelFolder.Engine engine)
+            throws IOException {
+        Path model = Files.move(fetch(source, folder), folder.resolve("model" + engine.suffix()));
+        String digest = Sha256.of(model);
+        Optional<ModelCard> given = Optional.empty();
+        if (request.card().isPresent()) {
+            Path file = request.card().get();
+            ModelCard card = ModelCard.read(Files.readAllBytes(file), file.toString());
+            if (!card.file().equals(model.getFileName().toString())
+                    || !card.goldens().isEmpty()) {
+                throw refused(
+                        source,
+                        "the card given is for " + card.file() + " with "
+                                + card.goldens().size() + " golden pairs; expected " + model.getFileName()
+                                + " with none");
+            }
+            given = Optional.of(card);
+        }
+        boolean right = isExpected(
+                request,
+                source,
+                digest,
+                request.sha256().or(given.isPresent() ? given.get()::sha256 : Optional::empty));
+        String stem = source.name()
+                .substring(0, source.name().length() - engine.suffix().length());
+        String name =
+                checked(request.name().orElse(given.isPresent() ? given.get().name() : stem));
+        ModelCard card = given.isPresent() ? given.get() : trial.describe(folder, engine, name, source.toString());
+        return new Draft(folder, card.as(name, digest, !right), given.isEmpty());
+    }
+
+    /** Copies a file into a folder. */
+    private Path fetch(Location file, Path folder) throws IOException {
+        try (InputStream in = files.open(file).orElseThrow(() -> refused(file, "no such file"))) {
+            Path target = folder.resolve(file.name());
+            Files.copy(in, target);
+            return target;
+        }
+    }
+
+    /**
+     * Holds a file against the digest that is expected of it.
+     *
+     * @return whether it is the expected one; false only where the user trusts it all the same
+     */
+    private static boolean isExpected(Request request, Location file, String actual, Optional<String> expected) {
+        if (expected.isPresent()
+                ? expected.get().equalsIgnoreCase(actual)
+                : file.path().isPresent()) {
+            return true;
+        }
+        if (request.force()) {
+            return false;
+        }
+        throw refused(
+                file,
+                expected.map(other -> "SHA-256 is " + actual + ", but " + other + " is expected; ")
+                                .orElse("no digest vouches for it; give the one that its author publishes by --sha256"
+                                        + " (the file's is " + actual + "), or ")
+                        + "--force takes it as it is");
+    }
+
+    private static String checked(String name) {
+        if (!ModelCard.isName(name)) {
+            throw refused("model " + name, "not a name of a model; give one by --name");
+        }
+        return name;
+    }
+
+    private Added finish(Draft draft, Request request) throws IOException {
+        ModelCard card = draft.card();
+        ModelFolder model = write(draft.folder(), card);
+        List<Comparison> comparisons = trial.compare(model);
+        for (Comparison comparison : comparisons) {
+            if (!comparison.agrees()) {
+                throw refused(
+                        request.uri(),
+                        "differs from its golden output " + comparison.output()
+                                + String.format(
+                                        Locale.ROOT,
+                                        " by %.2g, more than %.2g",
+                                        comparison.difference(),
+                                        comparison.tolerance()));
+            }
+        }
+        Finding finding = trial.measure(model);
+        if (draft.guessed() && finding.remedy().isPresent()) {
+            card = card.with(finding.remedy().get());
+            finding = trial.measure(write(draft.folder(), card));
+        }
+        if (!finding.isRight() && !request.force()) {
+            throw refused(request.uri(), finding.text() + "; --force takes it all the same");
+        }
+        if (finding.alike() && !card.alike()) {
+            card = card.withAlikeTokens();
+            write(draft.folder(), card);
+        }
+        boolean replaced =
+                folders.install(draft.folder(), card.name(), card.sha256().orElseThrow(), request.replace());
+        return new Added(card, replaced, comparisons, finding);
+    }
+
+    private static ModelFolder write(Path folder, ModelCard card) throws IOException {
+        Files.write(folder.resolve(ModelFolder.CARD), card.json());
+        return ModelFolder.open(folder);
+    }
+
+    private static FlowCutException refused(Object source, String cause) {
+        return new FlowCutException(ErrorType.MISSING_MODEL, source + ": " + cause);
+    }
+}

@@ -1,0 +1,206 @@
+package io.flowcut.activities.models.store.install;
+
+import ai.djl.Device;
+import io.flowcut.activities.features.NetworkFeatures;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.store.ImageSize;
+import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.NpyArray;
+import io.flowcut.workflows.config.FeaturesConfig;
+import io.flowcut.workflows.config.FlowConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Runs a model, to see whether it does what its card says, or what to write into a card where there is none.
+ */
+public final class ModelTrial {
+    /** What helps a network whose graph is bound to a size. */
+    static final String ONE_SIZE =
+            "if it takes pictures of one size alone, its card must say so" + " (\"fixedSize\": [height, width])";
+
+    /** Of files without a card: divisible by the patches 8, 14, 16 and 28. */
+    private static final ImageSize BARE_PICTURE = new ImageSize(224, 336);
+
+    private static final int FLOW_MULTIPLE = 8;
+
+    private final String device;
+    private final FlowConfig flow;
+    private final FeaturesConfig features;
+
+    /**
+     * @param device where models will run: auto, cpu, gpu or gpu:N
+     * @param flow how {@code label} will estimate flow: models are tried on pictures of that size
+     * @param features how it will describe tokens, likewise
+     */
+    public ModelTrial(String device, FlowConfig flow, FeaturesConfig features) {
+        this.device = device;
+        this.flow = flow;
+        this.features = features;
+    }
+
+    /**
+     * What came of one golden pair.
+     *
+     * @param difference largest difference over the largest magnitude that is expected
+     */
+    public record Comparison(String output, double difference, double tolerance) {
+        public boolean agrees() {
+            return difference <= tolerance;
+        }
+    }
+
+    /**
+     * What came of a trial.
+     *
+     * @param text what is right or wrong, in one line without the name of the model
+     * @param remedy the input with which it would be right, where that is known
+     * @param alike whether to the network all tokens are much alike, see {@link ModelCard#alike}
+     */
+    public record Finding(boolean isRight, String text, Optional<ModelCard.Input> remedy, boolean alike) {
+        static Finding right(String text) {
+            return new Finding(true, text, Optional.empty(), false);
+        }
+
+        static Finding wrong(String text) {
+            return new Finding(false, text, Optional.empty(), false);
+        }
+    }
+
+    /** Runs the golden pairs of a model on the processor, one comparison each. */
+    public List<Comparison> compare(ModelFolder model) {
+        List<Comparison> comparisons = new ArrayList<>();
+        try (Network network = Network.load(new Engines(0), model, Device.cpu())) {
+            model.card().goldens().forEach(golden -> {
+                List<Tensor> inputs = golden.inputs().stream()
+                        .map(input -> read(model, input))
+                        .toList();
+                double difference = difference(model, read(model, golden.output()), network.run(inputs));
+                comparisons.add(new Comparison(golden.output(), difference, golden.tolerance()));
+            });
+        }
+        return comparisons;
+    }
+
+    /** Holds what a model computes of pictures, as {@code label} gives them to it, against what such a model is for. */
+    public Finding measure(ModelFolder model) {
+        String path = model.path().toAbsolutePath().toString();
+        ModelCard card = model.card();
+        boolean random = card.origin().randomSeed().isPresent();
+        try (ModelRuntime runtime = new ModelRuntime(new ModelCache(model.path()), device, 0)) {
+            return switch (card.kind()) {
+                case FLOW -> new FlowTrial(runtime, path, flow.maxSide()).run(card.input(), random);
+                case FEATURES -> new FeaturesTrial(runtime, path, size(card)).run(card.input(), random);
+                case OUTLINE -> new SamTrial(runtime, path).run();
+            };
+        } catch (FlowCutException e) {
+            if (e.type() != ErrorType.BAD_MODEL) {
+                throw e;
+            }
+            String reason = String.valueOf(e.getMessage()).replace(path + ": ", "");
+            return Finding.wrong(card.input().fixedSize().isPresent() ? reason : reason + "; " + ONE_SIZE);
+        }
+    }
+
+    /** The size that features are asked for; that of the model where it takes only one. */
+    private String size(ModelCard card) {
+        return card.input().fixedSize().map(ImageSize::toString).orElse(features.size());
+    }
+
+    /**
+     * Makes a card, without a digest, for a model file that has none. What cannot be a model of features is taken for one of
+     * flow; {@link #measure} then says whether it is.
+     *
+     * @param folder holds model.pt or model.onnx
+     * @param source names the file in messages and in the card
+     * @throws FlowCutException of type MissingModel when it gives other tokens than those of the picture
+     */
+    ModelCard describe(Path folder, ModelFolder.Engine engine, String name, String source) {
+        Optional<Tensor> tokens = Optional.empty();
+        try (Network network = Network.load(new Engines(0), folder, "model", engine.djlName(), Device.cpu())) {
+            tokens = Optional.of(network.run(List.of(emptyPicture())));
+        } catch (FlowCutException refusal) {
+            // It wants two pictures.
+            if (refusal.type() != ErrorType.BAD_MODEL) {
+                throw refusal;
+            }
+        }
+        boolean isFlow = tokens.isEmpty();
+        int dimension = tokens.map(found -> found.length(found.shape().length == 4 ? 1 : found.shape().length - 1))
+                .orElse(0);
+        int patch = tokens.map(found -> patch(found, dimension, source)).orElse(0);
+        List<Double> mean = isFlow ? ModelCard.Input.SYMMETRIC : ModelCard.Input.IMAGENET_MEAN;
+        List<Double> std = isFlow ? ModelCard.Input.SYMMETRIC : ModelCard.Input.IMAGENET_STD;
+        return new ModelCard(
+                name,
+                isFlow ? ModelCard.Kind.FLOW : ModelCard.Kind.FEATURES,
+                new ModelCard.Origin("unknown", source, "unknown", Optional.empty(), OptionalLong.empty(), false),
+                "model" + engine.suffix(),
+                Optional.empty(),
+                ModelCard.Precision.FP32,
+                new ModelCard.Input(mean, std, isFlow ? FLOW_MULTIPLE : patch, Optional.empty()),
+                patch,
+                dimension,
+                0,
+                false,
+                List.of());
+    }
+
+    private static Tensor emptyPicture() {
+        long[] shape = {1, 3, BARE_PICTURE.height(), BARE_PICTURE.width()};
+        return new Tensor(shape, new float[3 * BARE_PICTURE.height() * BARE_PICTURE.width()]);
+    }
+
+    /** Side of a token in pixels, with which the tokens fill the picture. */
+    private static int patch(Tensor tokens, int dimension, String source) {
+        for (int patch = 1; patch <= BARE_PICTURE.height(); patch++) {
+            int rows = BARE_PICTURE.height() / patch;
+            int columns = BARE_PICTURE.width() / patch;
+            if (rows * patch == BARE_PICTURE.height()
+                    && columns * patch == BARE_PICTURE.width()
+                    && NetworkFeatures.tokens(tokens, 1, rows, columns, dimension)
+                            .isPresent()) {
+                return patch;
+            }
+        }
+        throw refused(
+                Path.of(source),
+                "gives " + tokens + " for a picture of " + BARE_PICTURE + ", which is no grid of tokens; a network for"
+                        + " features gives (1, tokens, features) or (1, features, rows, columns)");
+    }
+
+    private static Tensor read(ModelFolder model, String file) {
+        NpyArray array = NpyArray.read(model.resolve(file));
+        return new Tensor(array.shape(), array.values());
+    }
+
+    private static double difference(ModelFolder model, Tensor expected, Tensor found) {
+        if (!Arrays.equals(expected.shape(), found.shape())) {
+            throw refused(model.modelFile(), "gives " + found + ", where the golden output has " + expected);
+        }
+        double largest = 0;
+        double magnitude = Double.MIN_NORMAL;
+        for (int i = 0; i < expected.values().length; i++) {
+            double difference = Math.abs((double) found.values()[i] - expected.values()[i]);
+            // A comparison with what is not a number must fail.
+            largest = Double.isNaN(difference) ? Double.POSITIVE_INFINITY : Math.max(largest, difference);
+            magnitude = Math.max(magnitude, Math.abs(expected.values()[i]));
+        }
+        return largest / magnitude;
+    }
+
+    private static FlowCutException refused(Path file, String cause) {
+        return new FlowCutException(ErrorType.MISSING_MODEL, file + ": " + cause);
+    }
+}

@@ -1,0 +1,45 @@
+package io.flowcut.activities.models.mask2former;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ModelDescriptionTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void readsWhatItWrote() {
+        ModelDescription description = ModelDescription.of(NetworkConfig.DEFAULT, 2, 1800, 7);
+        description.write(folder);
+        assertThat(ModelDescription.read(folder)).isEqualTo(description);
+    }
+
+    @Test
+    void refusesAnotherFormat() throws IOException {
+        assertRefused("\"format\" : \\d+", "\"format\" : 99", "format 99 is not known");
+    }
+
+    @Test
+    void refusesAModelThatSawOtherThingsInPictures() throws IOException {
+        assertRefused("\"look\" : \"[0-9a-f]+\"", "\"look\" : \"0\"", "train it again");
+    }
+
+    private void assertRefused(String written, String instead, String message) throws IOException {
+        ModelDescription.of(NetworkConfig.DEFAULT, 2, 1800, 7).write(folder);
+        Path file = folder.resolve(ModelDescription.FILE);
+        Files.writeString(file, Files.readString(file).replaceFirst(written, instead));
+        assertThatThrownBy(() -> ModelDescription.read(folder))
+                .isInstanceOf(FlowCutException.class)
+                .hasMessageContaining(file.toString())
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("\n");
+    }
+}

@@ -1,0 +1,115 @@
+package io.flowcut.activities.models.sam2;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
+
+import ai.djl.Device;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.workflows.error.FlowCutException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A tiny network, whose masks golden.py has computed with transformers. */
+class SamTest {
+    private static final int SIDE = 128;
+    private static final float TOLERANCE = 1e-3f;
+
+    private static final Prompt POINT = Prompt.point(40, 70);
+    private static final Prompt BOX = Prompt.box(10, 20, 90, 110);
+    private static final Prompt ALL = new Prompt(
+            new float[] {40, 70, 100.5f, 20, 3, 120, 10, 20, 90, 110},
+            new int[] {Prompt.ON, Prompt.ON, Prompt.OFF, Prompt.TOP_LEFT, Prompt.BOTTOM_RIGHT});
+
+    private final Map<String, Tensor> golden = WeightsFile.read(resource("golden.safetensors"));
+    private Sam sam;
+    private ImageEmbedding picture;
+
+    private static Path resource(String name) {
+        try {
+            return Path.of(Objects.requireNonNull(SamTest.class.getResource("/pretrained/sam/" + name))
+                    .toURI());
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Sam load(Path weights) {
+        return Sam.load(new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu()), weights);
+    }
+
+    @BeforeEach
+    void seeAPicture() {
+        sam = load(resource("model.safetensors"));
+        float[] pixels = new float[3 * SIDE * SIDE];
+        for (int i = 0; i < pixels.length; i++) {
+            pixels[i] = (float) (2 * Math.sin((double) i * i / 90000));
+        }
+        picture = sam.see(new Tensor(new long[] {1, 3, SIDE, SIDE}, pixels));
+    }
+
+    @AfterEach
+    void close() {
+        sam.close();
+    }
+
+    private void same(String name, List<Proposal> proposals) {
+        assertThat(proposals).hasSize(3);
+        int pixels = SIDE * SIDE / 16;
+        for (int i = 0; i < proposals.size(); i++) {
+            Proposal proposal = proposals.get(i);
+            assertThat(proposal.logits())
+                    .as(name)
+                    .usingComparatorWithPrecision(TOLERANCE)
+                    .containsExactly(Arrays.copyOfRange(expected(name + ".masks"), i * pixels, (i + 1) * pixels));
+            assertThat(proposal.score()).as(name).isCloseTo(expected(name + ".scores")[i], within(TOLERANCE));
+            assertThat(proposal.presence()).as(name).isCloseTo(expected(name + ".object")[0], within(TOLERANCE));
+        }
+    }
+
+    private float[] expected(String name) {
+        return Objects.requireNonNull(golden.get(name)).values();
+    }
+
+    @Test
+    void masksAreThoseOfTransformers() {
+        same("point", sam.propose(picture, POINT));
+        same("box", sam.propose(picture, BOX));
+        same("all", sam.propose(picture, ALL));
+        same("none", sam.propose(picture, new Prompt(new float[0], new int[0])));
+    }
+
+    private Memory memory(Prompt prompt) {
+        return sam.remember(picture, sam.propose(picture, prompt).get(0));
+    }
+
+    @Test
+    void masksFromMemoryAreThoseOfTransformers() {
+        same("followed", sam.follow(picture, memory(POINT), List.of(memory(BOX), memory(ALL))));
+    }
+
+    @Test
+    void aPictureOfAnotherSizeIsRefused() {
+        Tensor small = new Tensor(new long[] {1, 3, 2, 2}, new float[12]);
+        assertThatThrownBy(() -> sam.see(small)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void anotherKindOfNetworkIsRefused(@TempDir Path folder) throws Exception {
+        Files.writeString(folder.resolve("config.json"), "{\"model_type\": \"dinov2\"}");
+        assertThatThrownBy(() -> load(folder.resolve("model.safetensors")))
+                .isInstanceOf(FlowCutException.class)
+                .hasMessageContaining("SAM 2");
+    }
+}
