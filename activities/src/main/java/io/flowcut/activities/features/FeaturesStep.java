@@ -1,7 +1,7 @@
 package io.flowcut.activities.features;
 
 import io.flowcut.activities.flow.FlowCodec;
-import io.flowcut.activities.objects.MovingTokens;
+import io.flowcut.activities.foreground.MovingTokens;
 import io.flowcut.activities.step.FrameStep;
 import io.flowcut.activities.step.Lending;
 import io.flowcut.activities.step.Records;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.features;
 
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.objects.MovingTokens;
+import io.flowcut.activities.foreground.MovingTokens;
 import io.flowcut.activities.video.RgbImage;
 import java.util.Optional;
 

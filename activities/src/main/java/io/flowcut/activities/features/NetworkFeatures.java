@@ -2,13 +2,13 @@ package io.flowcut.activities.features;
 
 import io.flowcut.activities.flow.FlowColourWheel;
 import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.foreground.MovingTokens;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.objects.MovingTokens;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FeaturesConfig;

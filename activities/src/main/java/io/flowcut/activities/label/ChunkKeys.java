@@ -8,15 +8,15 @@ import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.flow.FlowStep;
 import io.flowcut.activities.flow.FramePairing;
+import io.flowcut.activities.foreground.FusionNetwork;
+import io.flowcut.activities.foreground.ObjectnessNetwork;
+import io.flowcut.activities.foreground.TokensStep;
+import io.flowcut.activities.instances.ObjectFinder;
+import io.flowcut.activities.instances.sam.SamRefiner;
+import io.flowcut.activities.instances.sam.SamStep;
 import io.flowcut.activities.ncut.NcutStep;
-import io.flowcut.activities.objects.FusionNetwork;
-import io.flowcut.activities.objects.LookNetwork;
-import io.flowcut.activities.objects.ObjectFinder;
-import io.flowcut.activities.objects.TokensStep;
-import io.flowcut.activities.outline.OutlineStep;
-import io.flowcut.activities.outline.Outliner;
-import io.flowcut.activities.prediction.LoadedModels;
 import io.flowcut.activities.prediction.PredictStep;
+import io.flowcut.activities.prediction.TrainedModels;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.ChunkSteps;
@@ -58,11 +58,11 @@ public final class ChunkKeys {
     public record Methods(
             Function<FlowConfig, FlowEstimator> estimators,
             Function<FeaturesConfig, FeatureExtractor> extractors,
-            Function<OutlineConfig, Outliner> outliners,
-            LookNetwork lookNetwork,
-            LoadedModels trained) {
+            Function<OutlineConfig, SamRefiner> outliners,
+            ObjectnessNetwork lookNetwork,
+            TrainedModels trained) {
         /** What says what looks like an object, where the settings ask it. */
-        Optional<LookNetwork> look(PipelineConfig config) {
+        Optional<ObjectnessNetwork> look(PipelineConfig config) {
             return config.objectsByLook() ? Optional.of(lookNetwork) : Optional.empty();
         }
     }
@@ -71,7 +71,7 @@ public final class ChunkKeys {
     ChunkKeys(VideoInfo video, PipelineConfig config, Methods methods) {
         this.video = video;
         this.config = config;
-        Optional<ModelUse> looking = methods.look(config).map(LookNetwork::model);
+        Optional<ModelUse> looking = methods.look(config).map(ObjectnessNetwork::model);
         look = looking.map(ModelUse::sha256).orElse("");
         Optional<ModelUse> fusing = looking.map(any -> FusionNetwork.model());
         fusion = fusing.map(ModelUse::sha256).orElse("");
@@ -105,7 +105,7 @@ public final class ChunkKeys {
         if (!config.outline().byNetwork()) {
             return "";
         }
-        try (Outliner drawing = methods.outliners().apply(config.outline())) {
+        try (SamRefiner drawing = methods.outliners().apply(config.outline())) {
             models.put(Step.CRF, List.of(drawing.model()));
             return drawing.identity();
         }
@@ -197,7 +197,7 @@ public final class ChunkKeys {
         List<StepKey> read = Stream.concat(
                         Stream.of(shots()), chunksOf(stretch).stream().map(this::refined))
                 .toList();
-        return OutlineStep.key(read, stretch, outliner);
+        return SamStep.key(read, stretch, outliner);
     }
 
     /** The frames whose outlines are drawn together, in order. */

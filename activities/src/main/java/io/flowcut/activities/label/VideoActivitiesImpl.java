@@ -3,11 +3,11 @@ package io.flowcut.activities.label;
 import io.flowcut.activities.crf.CrfStep;
 import io.flowcut.activities.crf.MaskRefiner;
 import io.flowcut.activities.crf.RefinerLending;
+import io.flowcut.activities.instances.ObjectFinder;
+import io.flowcut.activities.instances.sam.SamRefiner;
+import io.flowcut.activities.instances.sam.SamStep;
 import io.flowcut.activities.matching.VideoMatching;
 import io.flowcut.activities.matching.VideoMotion;
-import io.flowcut.activities.objects.ObjectFinder;
-import io.flowcut.activities.outline.OutlineStep;
-import io.flowcut.activities.outline.Outliner;
 import io.flowcut.activities.step.ActivityBoundary;
 import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.step.FrameRunner;
@@ -143,12 +143,12 @@ public final class VideoActivitiesImpl implements VideoActivities {
                             new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::refined);
                     VideoMotion motion = new VideoMotion(
                             new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::coarseFlow));
-                    Outliner outliner =
+                    SamRefiner outliner =
                             methods.outliners().apply(stretch.config().outline())) {
-                return new OutlineStep(video, source, masks, motion).process(frames, shots, outliner, finished);
+                return new SamStep(video, source, masks, motion).process(frames, shots, outliner, finished);
             }
         };
-        return runner.runWhole(keys.masks(frames), frames, OutlineStep.bytes(video, frames), drawing, store, progress)
+        return runner.runWhole(keys.masks(frames), frames, SamStep.bytes(video, frames), drawing, store, progress)
                 .as(Step.CRF.label())
                 .plus(new StepStats(Step.CRF.label(), 0, 0, refining))
                 .with(keys.models(Step.CRF));

@@ -1,5 +1,7 @@
 package io.flowcut.activities.prediction;
 
+import io.flowcut.activities.foreground.ObjectnessNetwork;
+import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.CoarseMask;
 import io.flowcut.activities.mask.CoarseMasks;
@@ -8,9 +10,7 @@ import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.models.mask2former.ClipPrediction;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.models.mask2former.Resampler;
-import io.flowcut.activities.objects.LookNetwork;
-import io.flowcut.activities.objects.LookNetwork.Look;
-import io.flowcut.activities.prediction.LoadedModels.SharedModel;
+import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.step.FrameStep;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
@@ -40,7 +40,7 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
     private final SharedModel model;
     private final Resampler scaler;
     private final ObjectFilter filter;
-    private final LookNetwork network = new LookNetwork();
+    private final ObjectnessNetwork network = new ObjectnessNetwork();
     private final Map<Integer, RgbImage> held = new HashMap<>();
     private final PropagatedFeatures looks = new PropagatedFeatures();
     private final Map<Integer, Look> seen = new HashMap<>();

@@ -14,7 +14,7 @@ import io.flowcut.activities.matching.TrackBuilder;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.models.mask2former.ClipFrames;
-import io.flowcut.activities.prediction.LoadedModels.SharedModel;
+import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.config.CrfConfig;
 import io.flowcut.workflows.config.MatchingConfig;

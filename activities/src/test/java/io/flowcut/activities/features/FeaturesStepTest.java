@@ -6,7 +6,7 @@ import io.flowcut.activities.flow.FlowCodec;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.flow.FramePairing;
-import io.flowcut.activities.objects.MovingTokens;
+import io.flowcut.activities.foreground.MovingTokens;
 import io.flowcut.activities.step.StepRecords;
 import io.flowcut.activities.testing.FakeVideo;
 import io.flowcut.workflows.video.FrameRange;

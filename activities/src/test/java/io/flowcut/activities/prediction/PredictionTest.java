@@ -10,7 +10,7 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
-import io.flowcut.activities.prediction.LoadedModels.SharedModel;
+import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
@@ -58,8 +58,8 @@ class PredictionTest {
         config = new PredictionConfig(files.toString(), 3, 0.3);
     }
 
-    private LoadedModels models() {
-        return new LoadedModels(path -> model, folder.resolve("cache"), storage);
+    private TrainedModels models() {
+        return new TrainedModels(path -> model, folder.resolve("cache"), storage);
     }
 
     private void assertTrue(List<Track> tracks) {
@@ -75,7 +75,7 @@ class PredictionTest {
 
     @Test
     void tracksOfAWholeVideoFollowItsObjects() {
-        try (LoadedModels models = models()) {
+        try (TrainedModels models = models()) {
             VideoPredictor predictor =
                     new VideoPredictor(models.open(config.model()), info -> VideoIndex.open(info, storage), config);
             int[] alive = new int[1];
@@ -89,7 +89,7 @@ class PredictionTest {
 
     @Test
     void aFrameIsSeenTogetherWithTheOneBeforeHoweverManyAreAskedForAtATime() {
-        try (LoadedModels models = models();
+        try (TrainedModels models = models();
                 PredictStep step = step(models, 1);
                 PredictStep same = step(models, 3)) {
             List<PredictStep.Clip> clips = new ArrayList<>();
@@ -113,7 +113,7 @@ class PredictionTest {
         }
     }
 
-    private PredictStep step(LoadedModels models, int batch) {
+    private PredictStep step(TrainedModels models, int batch) {
         return new PredictStep(
                 video,
                 new PredictionConfig(config.model(), batch, 0.3),
@@ -126,7 +126,7 @@ class PredictionTest {
         Path named = Files.createDirectories(folder.resolve("cache/mine"));
         Files.copy(folder.resolve("model/model.json"), named.resolve("model.json"));
         Files.copy(folder.resolve("model/model.safetensors"), named.resolve("model.safetensors"));
-        try (LoadedModels models = models()) {
+        try (TrainedModels models = models()) {
             SharedModel byName = models.open("mine");
             assertThat(models.open("mine")).isSameAs(byName);
             assertThat(models.open(config.model()).digest()).isEqualTo(byName.digest());
@@ -155,7 +155,7 @@ class PredictionTest {
                 Files.copy(folder.resolve("model").resolve(file), there.resolve(file));
             }
             Path[] loadedFrom = new Path[1];
-            try (LoadedModels models = new LoadedModels(
+            try (TrainedModels models = new TrainedModels(
                             path -> {
                                 loadedFrom[0] = path;
                                 assertThat(path.resolve("model.safetensors")).hasContent("weights");
@@ -163,7 +163,7 @@ class PredictionTest {
                             },
                             folder.resolve("cache"),
                             remote);
-                    LoadedModels local = models()) {
+                    TrainedModels local = models()) {
                 String digest =
                         models.open("s3://" + S3Server.BUCKET + "/models/a").digest();
                 assertThat(digest).isEqualTo(local.open(config.model()).digest());

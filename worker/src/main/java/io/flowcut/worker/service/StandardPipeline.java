@@ -8,6 +8,8 @@ import io.flowcut.activities.features.NetworkFeatures;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.flow.NetworkFlow;
+import io.flowcut.activities.foreground.ObjectnessNetwork;
+import io.flowcut.activities.instances.sam.SamRefiner;
 import io.flowcut.activities.label.ChunkActivitiesImpl;
 import io.flowcut.activities.label.ChunkKeys;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
@@ -18,9 +20,7 @@ import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.objects.LookNetwork;
-import io.flowcut.activities.outline.Outliner;
-import io.flowcut.activities.prediction.LoadedModels;
+import io.flowcut.activities.prediction.TrainedModels;
 import io.flowcut.activities.step.FrameRunner;
 import io.flowcut.activities.step.FrameWorkers;
 import io.flowcut.activities.storage.ArtifactStore;
@@ -86,7 +86,7 @@ public class StandardPipeline implements Pipeline {
 
     @Override
     public Steps open(Storage storage, FlowCutConfig config) {
-        LoadedModels trained = new LoadedModels(
+        TrainedModels trained = new TrainedModels(
                 folder -> loadModel(folder, config.models()),
                 config.models().open().root(),
                 storage);
@@ -124,12 +124,12 @@ public class StandardPipeline implements Pipeline {
     }
 
     private static List<Object> activities(
-            Storage storage, ModelSteps models, LoadedModels trained, FrameWorkers workers) {
+            Storage storage, ModelSteps models, TrainedModels trained, FrameWorkers workers) {
         ArtifactStore store = storage.artifacts();
         FrameRunner runner = new FrameRunner(workers);
         Function<VideoInfo, FrameSource> videos = new RecentFrames(videos(storage), RECENT_FRAMES)::open;
-        ChunkKeys.Methods methods =
-                new ChunkKeys.Methods(models::flow, models::features, models::outlines, new LookNetwork(), trained);
+        ChunkKeys.Methods methods = new ChunkKeys.Methods(
+                models::flow, models::features, models::outlines, new ObjectnessNetwork(), trained);
         return List.of(
                 new ChunkActivitiesImpl(store, storage.scratch(), runner, videos, methods),
                 new VideoActivitiesImpl(new VideoProber(storage), store, runner, videos, methods),
@@ -188,8 +188,8 @@ public class StandardPipeline implements Pipeline {
             return flow.byNetwork() ? new NetworkFlow(flow, runtime()) : new DisFlow(flow);
         }
 
-        Outliner outlines(OutlineConfig outline) {
-            return new Outliner(
+        SamRefiner outlines(OutlineConfig outline) {
+            return new SamRefiner(
                     runtime().open(outline.model(), ModelCard.Kind.OUTLINE), new DisFlow(FlowConfig.DEFAULT));
         }
 

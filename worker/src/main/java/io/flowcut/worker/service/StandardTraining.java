@@ -4,8 +4,8 @@ import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Engines;
-import io.flowcut.activities.prediction.LoadedModels;
-import io.flowcut.activities.prediction.LoadedModels.SharedModel;
+import io.flowcut.activities.prediction.TrainedModels;
+import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.ClipSource;
@@ -120,7 +120,7 @@ final class StandardTraining implements TrainingBackend {
     }
 
     private <T> T withModel(Path folder, TrainingConfig config, Function<SharedModel, T> work) {
-        try (LoadedModels loaded = new LoadedModels(
+        try (TrainedModels loaded = new TrainedModels(
                 path -> DjlVideoMaskModel.load(engines, path, device(config)),
                 models.open().root(),
                 storage)) {

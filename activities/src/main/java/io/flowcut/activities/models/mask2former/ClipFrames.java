@@ -5,7 +5,7 @@ package io.flowcut.activities.models.mask2former;
  *
  * @param rgb (T, H, W, 3): red, green, blue, each an unsigned byte
  * @param look (T, H / 4, W / 4, C): what a vision transformer sees there, as
- *     {@link io.flowcut.activities.objects.LookNetwork.Look} has it; empty for a network that does not ask for it
+ *     {@link io.flowcut.activities.foreground.ObjectnessNetwork.Look} has it; empty for a network that does not ask for it
  */
 public record ClipFrames(byte[] rgb, byte[] look) {
     /** Pixels of the input along the side of a cell of the look. */

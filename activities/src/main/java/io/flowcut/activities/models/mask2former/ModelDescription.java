@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import io.flowcut.activities.objects.LookNetwork;
+import io.flowcut.activities.foreground.ObjectnessNetwork;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -64,7 +64,7 @@ public record ModelDescription(
     }
 
     private static String look(NetworkConfig network) {
-        return network.look() ? LookNetwork.digestOfLook() : "";
+        return network.look() ? ObjectnessNetwork.digestOfLook() : "";
     }
 
     /**

@@ -3,7 +3,7 @@ package io.flowcut.activities.models.mask2former;
 import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowField;
-import io.flowcut.activities.objects.LookNetwork.Look;
+import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
 

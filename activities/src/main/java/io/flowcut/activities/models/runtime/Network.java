@@ -13,7 +13,7 @@ import ai.djl.repository.zoo.ZooModel;
 import ai.djl.translate.NoBatchifyTranslator;
 import ai.djl.translate.TranslateException;
 import ai.djl.translate.TranslatorContext;
-import io.flowcut.activities.models.dinov2.PretrainedNetwork;
+import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.models.store.ModelCard;
@@ -93,7 +93,7 @@ public final class Network implements AutoCloseable {
     }
 
     /** Weights whose network the program knows. */
-    private record Weights(PretrainedNetwork network) implements Runner {
+    private record Weights(Dinov2Network network) implements Runner {
         @Override
         public Tensor run(List<Tensor> inputs) {
             return network.run(inputs.get(0));
@@ -120,7 +120,7 @@ public final class Network implements AutoCloseable {
                     model.path(),
                     model.card().kind() == ModelCard.Kind.OUTLINE
                             ? new Outlines(Sam.load(manager, model.modelFile()))
-                            : new Weights(PretrainedNetwork.load(
+                            : new Weights(Dinov2Network.load(
                                     manager, model.modelFile(), device.isGpu() ? 1 : engines.threads())));
         } catch (RuntimeException e) {
             throw loadFailure(model.path(), Engines.PYTORCH, e);

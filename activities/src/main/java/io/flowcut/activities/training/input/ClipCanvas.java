@@ -1,12 +1,12 @@
 package io.flowcut.activities.training.input;
 
+import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.models.mask2former.Resampler;
 import io.flowcut.activities.models.mask2former.Resampler.AxisTaps;
-import io.flowcut.activities.objects.LookNetwork.Look;
 import io.flowcut.activities.random.SeededRandom;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
 import io.flowcut.workflows.config.AugmentationConfig;

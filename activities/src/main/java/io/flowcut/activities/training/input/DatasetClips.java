@@ -1,7 +1,7 @@
 package io.flowcut.activities.training.input;
 
+import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
 import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.objects.LookNetwork.Look;
 import io.flowcut.activities.random.SeededRandom;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;

@@ -1,9 +1,9 @@
 package io.flowcut.activities.training.input;
 
+import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
 import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.models.mask2former.Resampler;
-import io.flowcut.activities.objects.LookNetwork.Look;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
@@ -23,7 +23,7 @@ import java.util.Map;
 public final class DatasetFrames implements AutoCloseable {
     private static final int OPEN_VIDEOS = 8;
 
-    private final LookStore seen;
+    private final DescriptorStore seen;
     private final PropagatedFeatures looks = new PropagatedFeatures();
     private final LabelledVideos videos;
     private final int width;
@@ -41,7 +41,7 @@ public final class DatasetFrames implements AutoCloseable {
      * @param limit bytes of frames that are kept
      */
     public DatasetFrames(Storage storage, int width, int height, long limit) {
-        seen = new LookStore(storage.scratch());
+        seen = new DescriptorStore(storage.scratch());
         videos = new LabelledVideos(storage);
         this.width = width;
         this.height = height;

@@ -7,7 +7,7 @@ import io.flowcut.activities.matching.SegmentBuilder;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
-import io.flowcut.activities.prediction.LoadedModels.SharedModel;
+import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.prediction.VideoPredictor;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;

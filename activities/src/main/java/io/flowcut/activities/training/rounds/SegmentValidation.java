@@ -6,7 +6,7 @@ import io.flowcut.activities.evaluation.ytvis.ApFigures;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.prediction.LoadedModels.SharedModel;
+import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.prediction.VideoPredictor;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.storage.WorkFolder;

@@ -2,7 +2,7 @@ package io.flowcut.activities.models.mask2former;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.objects.LookNetwork.Look;
+import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
 import io.flowcut.activities.video.RgbImage;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.flowcut.activities.training.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
 import io.flowcut.activities.models.mask2former.ClipFrames;
-import io.flowcut.activities.objects.LookNetwork.Look;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.models.mask2former.VideoMaskModel;
 import io.flowcut.activities.prediction.ColourModel;
-import io.flowcut.activities.prediction.LoadedModels;
-import io.flowcut.activities.prediction.LoadedModels.SharedModel;
+import io.flowcut.activities.prediction.TrainedModels;
+import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.training.input.AssembledDataset;
@@ -50,7 +50,7 @@ class RoundsTest {
 
     private SharedModel open(VideoMaskModel loaded) {
         // The model lives as long as the test.
-        return new LoadedModels(path -> loaded, folder, storage).open("model");
+        return new TrainedModels(path -> loaded, folder, storage).open("model");
     }
 
     private ValidationSamples samples() {

@@ -1,6 +1,8 @@
 package io.flowcut.activities.models.store.install;
 
 import io.flowcut.activities.flow.DisFlow;
+import io.flowcut.activities.instances.sam.SamRefiner;
+import io.flowcut.activities.instances.sam.Shot;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.Rle;
@@ -9,8 +11,6 @@ import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.install.ModelTrial.Finding;
-import io.flowcut.activities.outline.Outliner;
-import io.flowcut.activities.outline.Shot;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
 import java.util.Arrays;
@@ -51,8 +51,8 @@ final class SamTrial {
                 List.of(List.of(middle)),
                 List.of(new Track(1, 1, List.of(new TrackMask(0, middle.mask(), 1)))));
         List<FrameMask> drawn;
-        try (Outliner outliner =
-                new Outliner(runtime.open(model, ModelCard.Kind.OUTLINE), new DisFlow(FlowConfig.DEFAULT))) {
+        try (SamRefiner outliner =
+                new SamRefiner(runtime.open(model, ModelCard.Kind.OUTLINE), new DisFlow(FlowConfig.DEFAULT))) {
             drawn = outliner.process(shot, () -> {}).get(0);
         }
         double iou = drawn.isEmpty() ? 0 : drawn.get(0).mask().iou(Rle.encode(new BinaryMask(WIDTH, HEIGHT, disc)));

@@ -1,0 +1,175 @@
+package io.flowcut.activities.instances;
+
+import io.flowcut.activities.foreground.FusionNetwork;
+import io.flowcut.activities.foreground.ShotChanges;
+import io.flowcut.activities.step.FrameRunner;
+import io.flowcut.activities.step.Records;
+import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.storage.RecordStore;
+import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Finds the objects of a video: {@linkplain MotionEvidence evidence} of motion and {@linkplain ObjectnessNetwork what looks like an
+ * object} are {@linkplain MotionAndObjectness joined} over the {@linkplain ShotGraph graph} of a shot, and are outlined by the
+ * {@linkplain Background background}. {@link Fusion} has the last word on each pixel.
+ */
+public final class ObjectFinder {
+    private static final String STEP = "objects";
+    private static final int VERSION = 19;
+
+    /** Frames of a shot that are looked at together; memory grows with them. */
+    private static final int MOST_FRAMES = 240;
+
+    private final RecordStore store;
+    private final FrameRunner runner;
+    private final StepKey shotsKey;
+
+    /** @param shots the {@linkplain #shots(StepKey) key} of the shots of the video */
+    public ObjectFinder(RecordStore store, FrameRunner runner, StepKey shots) {
+        this.store = store;
+        this.runner = runner;
+        shotsKey = shots;
+    }
+
+    /** The keys of what is made of a chunk. */
+    public record Chunk(FrameRange frames, StepKey coarseFlow, StepKey tokens, StepKey objects) {}
+
+    /**
+     * The key of the objects of a chunk: they depend on the whole video.
+     *
+     * @param tokens key of the tokens of the whole video
+     * @param fusion digest of the {@link FusionNetwork}, or nothing
+     */
+    public static StepKey key(StepKey tokens, String fusion, FrameRange chunk) {
+        return StepKey.of(STEP, VERSION).input(tokens.hex()).input(fusion).frames(chunk);
+    }
+
+    public static StepKey shots(StepKey flow) {
+        return StepKey.of("shots", VERSION).input(flow.hex());
+    }
+
+    /**
+     * Stores the shots of a video, and token masks for each frame. It goes on at the first chunk whose masks are missing.
+     *
+     * @param chunks all chunks, in the order of the video
+     * @param video opens the video, in which objects are looked for; without it only shots are found
+     * @param progress is told the frames whose objects are found
+     */
+    public ObjectsFound process(List<Chunk> chunks, Optional<Supplier<FrameSource>> video, StepProgress progress) {
+        long start = System.nanoTime();
+        int frames = chunks.get(chunks.size() - 1).frames().end();
+        boolean known = store.has(shotsKey.hex());
+        if (!known) {
+            findShots(chunks, frames, progress);
+        }
+        List<Integer> shots = shots();
+        int reused = known ? frames : 0;
+        if (video.isPresent()) {
+            reused = Math.min(reused, findObjects(chunks, parts(shots, frames), video.get(), progress));
+        }
+        double seconds = (System.nanoTime() - start) * 1e-9;
+        return new ObjectsFound(shots, new StepStats(STEP, frames - reused, reused, seconds));
+    }
+
+    /**
+     * The first frame of each shot, which {@link #process} found.
+     *
+     * @throws io.flowcut.workflows.error.FlowCutException of type LostArtifact when they are gone
+     */
+    public List<Integer> shots() {
+        try (Records records = Records.open(store, shotsKey)) {
+            ByteBuffer starts = ByteBuffer.wrap(records.next());
+            List<Integer> shots = new ArrayList<>();
+            while (starts.hasRemaining()) {
+                shots.add(starts.getInt());
+            }
+            return shots;
+        }
+    }
+
+    private void findShots(List<Chunk> chunks, int frames, StepProgress progress) {
+        ShotChanges changes = new ShotChanges();
+        try (VideoRecords records = new VideoRecords(store, chunks, 0)) {
+            for (int t = 0; t < frames; t++) {
+                changes.add(records.flow(), records.tokens());
+                progress.finished(0);
+            }
+        }
+        List<Integer> shots = changes.finish();
+        ByteBuffer starts = ByteBuffer.allocate(Integer.BYTES * shots.size());
+        shots.forEach(starts::putInt);
+        store.write(shotsKey.hex(), out -> Records.append(out, starts.array()));
+    }
+
+    /** Returns the number of frames before the first part that had to be looked at. */
+    private int findObjects(
+            List<Chunk> chunks, List<FrameRange> all, Supplier<FrameSource> video, StepProgress progress) {
+        Deque<Chunk> open = new ArrayDeque<>(chunks);
+        while (!open.isEmpty() && store.has(open.getFirst().objects().hex())) {
+            open.removeFirst();
+            progress.finished(0);
+        }
+        if (open.isEmpty()) {
+            return all.get(all.size() - 1).end();
+        }
+        int missing = open.getFirst().frames().first();
+        List<FrameRange> parts =
+                all.stream().filter(part -> part.end() > missing).toList();
+        int first = parts.get(0).first();
+        Deque<byte[]> found = new ArrayDeque<>();
+        AtomicInteger done = new AtomicInteger(first);
+        try (VideoRecords records = new VideoRecords(store, chunks, first);
+                FrameSource source = video.get()) {
+            Runnable report = () -> progress.finished(done.get());
+            Consumer<byte[]> keep = part -> {
+                List<byte[]> masks = PartStep.frames(part);
+                found.addAll(masks.subList(Math.max(0, missing - done.get()), masks.size()));
+                write(open, found);
+                done.addAndGet(masks.size());
+                report.run();
+            };
+            runner.runParts(new PartStep(parts, records, source), parts.size(), progress.attempt(), keep, report);
+        }
+        return first;
+    }
+
+    /** The shots of a video, long ones in equal parts. */
+    private static List<FrameRange> parts(List<Integer> shots, int frames) {
+        List<FrameRange> all = new ArrayList<>();
+        for (int shot = 0; shot < shots.size(); shot++) {
+            int end = shot + 1 < shots.size() ? shots.get(shot + 1) : frames;
+            for (int first = shots.get(shot); first < end; ) {
+                int parts = (end - first + MOST_FRAMES - 1) / MOST_FRAMES;
+                int length = (end - first + parts - 1) / parts;
+                all.add(new FrameRange(first, first + length));
+                first += length;
+            }
+        }
+        return all;
+    }
+
+    /** Stores the chunks whose frames are all found. */
+    private void write(Deque<Chunk> open, Deque<byte[]> found) {
+        while (!open.isEmpty() && open.getFirst().frames().size() <= found.size()) {
+            Chunk chunk = open.removeFirst();
+            store.write(chunk.objects().hex(), out -> {
+                for (int t = 0; t < chunk.frames().size(); t++) {
+                    Records.append(out, found.removeFirst());
+                }
+            });
+        }
+    }
+}

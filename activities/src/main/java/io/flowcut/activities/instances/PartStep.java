@@ -1,0 +1,126 @@
+package io.flowcut.activities.instances;
+
+import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.foreground.Background;
+import io.flowcut.activities.foreground.FrameTokens;
+import io.flowcut.activities.foreground.Fusion;
+import io.flowcut.activities.foreground.ShotForeground;
+import io.flowcut.activities.mask.CoarseMasks;
+import io.flowcut.activities.mask.CoarseMasksCodec;
+import io.flowcut.activities.step.FrameStep;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.workflows.video.FrameRange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The objects of each part of a video, a shot or a piece of a long one. Parts take the place of frames: each is looked at as a
+ * whole, and several at a time.
+ */
+final class PartStep implements FrameStep<PartStep.Input> {
+    /** Bytes a frame of a part in work: flow, evidence, the graph and planes. */
+    private static final long BYTES_PER_FRAME = 800_000;
+
+    private final List<FrameRange> parts;
+    private final VideoRecords records;
+    private final FrameSource source;
+    private final Fusion fusion = new Fusion();
+    private int next;
+
+    /** A part, with its pictures as its background sees them. */
+    record Input(List<FlowPair> flows, List<FrameTokens> tokens, Background background) {}
+
+    /** @param parts in order, without holes */
+    PartStep(List<FrameRange> parts, VideoRecords records, FrameSource source) {
+        this.parts = parts;
+        this.records = records;
+        this.source = source;
+    }
+
+    @Override
+    public Input read(int part) {
+        FrameRange frames = parts.get(part);
+        List<FlowPair> flows = new ArrayList<>(frames.size());
+        List<FrameTokens> tokens = new ArrayList<>(frames.size());
+        for (int t = 0; t < frames.size(); t++) {
+            flows.add(records.flow());
+            tokens.add(records.tokens());
+        }
+        Background background =
+                new Background(tokens.get(0).rows(), tokens.get(0).columns());
+        for (int frame = frames.first(); frame < frames.end(); frame++) {
+            background.add(source.read(frame));
+        }
+        next = part + 1;
+        return new Input(flows, tokens, background);
+    }
+
+    @Override
+    public List<byte[]> compute(List<Input> inputs) {
+        try (PlaneFilter filter = new PlaneFilter()) {
+            return inputs.stream().map(part -> pack(masks(part, filter))).toList();
+        }
+    }
+
+    /** The masks of each frame of a part. */
+    private List<CoarseMasks> masks(Input part, PlaneFilter filter) {
+        List<FrameTokens> tokens = part.tokens();
+        int height = Background.FINER * tokens.get(0).rows();
+        int width = Background.FINER * tokens.get(0).columns();
+        Optional<ShotForeground> found = ShotForeground.of(part.flows(), tokens, part.background(), filter);
+        if (found.isEmpty()) {
+            return Collections.nCopies(tokens.size(), new CoarseMasks(height, width, List.of()));
+        }
+        ShotForeground shot = found.get();
+        float[][] objects = fusion.process(shot, part.flows(), tokens, filter);
+        return new TouchingObjects(height, width, filter)
+                .process(objects, part.flows(), shot.scores().evidence(), tokens);
+    }
+
+    /** One record for all frames: each one's after its length. */
+    private static byte[] pack(List<CoarseMasks> masks) {
+        List<byte[]> frames = masks.stream().map(CoarseMasksCodec::encode).toList();
+        ByteBuffer packed = ByteBuffer.allocate(
+                frames.stream().mapToInt(frame -> Integer.BYTES + frame.length).sum());
+        frames.forEach(frame -> packed.putInt(frame.length).put(frame));
+        return packed.array();
+    }
+
+    /** The records of the frames of a part. */
+    static List<byte[]> frames(byte[] part) {
+        ByteBuffer packed = ByteBuffer.wrap(part);
+        List<byte[]> frames = new ArrayList<>();
+        while (packed.hasRemaining()) {
+            byte[] frame = new byte[packed.getInt()];
+            packed.get(frame);
+            frames.add(frame);
+        }
+        return frames;
+    }
+
+    /** Of the part that is read next. */
+    @Override
+    public long bytes() {
+        return BYTES_PER_FRAME * parts.get(next).size();
+    }
+
+    @Override
+    public int place() {
+        return 2;
+    }
+
+    @Override
+    public String unit() {
+        return "parts";
+    }
+
+    /** What the parts are read from is the caller's. */
+    @Override
+    public void close() {
+        fusion.close();
+    }
+}

@@ -1,0 +1,64 @@
+package io.flowcut.activities.instances.sam;
+
+import io.flowcut.activities.flow.BilinearSampler;
+import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.models.sam2.Proposal;
+
+/** The mask that SAM predicts for an object in one frame. Not thread-safe. */
+final class SamMask {
+    /** Logits count up to this: one sure answer is not to outweigh all others. */
+    static final float SUREST = 8;
+
+    private final Crop crop;
+    private final Proposal proposal;
+    private final Rle mask;
+    private final BilinearSampler place = new BilinearSampler(MaskPrompts.SIDE, MaskPrompts.SIDE);
+
+    /**
+     * @param proposal covers the crop
+     * @param width of the frame
+     */
+    SamMask(Crop crop, Proposal proposal, int width, int height) {
+        this.crop = crop;
+        this.proposal = proposal;
+        BinaryMask inside = BinaryMask.where(
+                width, height, crop.box(), pixel -> at(pixel % width, Math.floorDiv(pixel, width)) > 0);
+        Specks.remove(inside);
+        mask = Rle.encode(inside);
+    }
+
+    Crop crop() {
+        return crop;
+    }
+
+    int frame() {
+        return crop.frame();
+    }
+
+    Proposal proposal() {
+        return proposal;
+    }
+
+    /** At the size of the frame. */
+    Rle mask() {
+        return mask;
+    }
+
+    boolean isSeen() {
+        return mask.area() > 0;
+    }
+
+    /** How surely a place of the frame belongs to the object, as a logit. */
+    float at(float x, float y) {
+        Box box = crop.box();
+        float across = (x + 0.5f - box.left()) / box.width();
+        float down = (y + 0.5f - box.top()) / box.height();
+        if (proposal.presence() <= 0 || across < 0 || across > 1 || down < 0 || down > 1) {
+            return -SUREST;
+        }
+        place.moveTo(across * MaskPrompts.SIDE - 0.5f, down * MaskPrompts.SIDE - 0.5f);
+        return Math.max(-SUREST, Math.min(SUREST, place.value(proposal.logits(), 1, 0)));
+    }
+}

@@ -1,0 +1,49 @@
+package io.flowcut.activities.instances.sam;
+
+import io.flowcut.activities.flow.FlowEstimator;
+import io.flowcut.activities.mask.FrameMask;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.workflows.video.ModelUse;
+import java.util.List;
+
+/** Refines the masks of FlowCut's objects with SAM 2.1, shot by shot. Not thread-safe. */
+public final class SamRefiner implements AutoCloseable {
+
+    private final ModelRuntime.Model model;
+    private final FlowEstimator flow;
+
+    /** @param model closed with this, as is the estimator */
+    public SamRefiner(ModelRuntime.Model model, FlowEstimator flow) {
+        this.model = model;
+        this.flow = flow;
+    }
+
+    /** What the result depends on besides frames and masks. */
+    public String identity() {
+        return model.identity() + "-" + flow.identity();
+    }
+
+    /** The network, as labels name it. */
+    public ModelUse model() {
+        return model.use();
+    }
+
+    /**
+     * Refines the masks.
+     *
+     * @param alive run now and then; may throw to end the work
+     * @return the masks of each frame
+     */
+    public List<List<FrameMask>> process(Shot shot, Runnable alive) {
+        try (SamSegmenter segmenter = new SamSegmenter(model, shot.pictures(), alive)) {
+            return new ShotMasks(shot, segmenter, flow).process();
+        }
+    }
+
+    @Override
+    public void close() {
+
+        flow.close();
+        model.close();
+    }
+}

@@ -1,0 +1,119 @@
+package io.flowcut.activities.instances.sam;
+
+import io.flowcut.activities.mask.FrameMask;
+import io.flowcut.activities.mask.FrameMasks;
+import io.flowcut.activities.mask.FrameMasksCodec;
+import io.flowcut.activities.matching.TrackBuilder;
+import io.flowcut.activities.matching.VideoMatching;
+import io.flowcut.activities.matching.VideoMotion;
+import io.flowcut.activities.step.ChunkedRecords;
+import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.activities.video.RgbImage;
+import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntConsumer;
+
+/** The masks of a window of a video by SAM, prompted with those of the conditional random field. Not thread-safe. */
+public final class SamStep {
+    /** To be raised whenever the same masks and frames give another result. */
+    private static final int VERSION = 5;
+
+    /** Pixels that pictures are reduced to, for all those of a shot are in memory. */
+    private static final double MOST_PIXELS = 1024 * 576;
+
+    /** Memory for the crops and memories that SAM keeps, and for the flow of a span. */
+    private static final long KEPT_BYTES = 200L << 20;
+
+    /** Not the user's: other settings of the matching are not to ask SAM again. */
+    private static final MatchingConfig MATCHING = MatchingConfig.DEFAULT;
+
+    private final VideoInfo video;
+    private final FrameSource source;
+    private final ChunkedRecords refined;
+    private final VideoMotion motion;
+    private final int width;
+    private final int height;
+    private final FrameMasksCodec codec = new FrameMasksCodec();
+
+    /** @param refined masks from the first frame of the stretch on, as is the motion; all stay open */
+    public SamStep(VideoInfo video, FrameSource source, ChunkedRecords refined, VideoMotion motion) {
+        this.video = video;
+        this.source = source;
+        this.refined = refined;
+        this.motion = motion;
+        double scale = Math.min(1, Math.sqrt(MOST_PIXELS / video.width() / video.height()));
+        width = (int) Math.ceil(scale * video.width());
+        height = (int) Math.ceil(scale * video.height());
+    }
+
+    /**
+     * The key of the masks of a stretch.
+     *
+     * @param read keys of the shots of the video, and of the refined masks
+     * @param network identity of the network
+     */
+    public static StepKey key(List<StepKey> read, FrameRange stretch, String network) {
+        StepKey key =
+                StepKey.of("outline", VERSION).frames(stretch).input(network).input("tracks " + VideoMatching.VERSION);
+        for (StepKey input : read) {
+            key = key.input(input.hex());
+        }
+        return key;
+    }
+
+    /** Memory that a stretch takes while it is in work. */
+    public static long bytes(VideoInfo video, FrameRange stretch) {
+        return KEPT_BYTES + 3L * stretch.size() * (long) Math.min(MOST_PIXELS, (double) video.width() * video.height());
+    }
+
+    /**
+     * A record for each frame.
+     *
+     * @param shots the first frame of each shot of the video
+     * @param progress told the finished frames, also while their number stays
+     */
+    public List<byte[]> process(FrameRange stretch, List<Integer> shots, SamRefiner outliner, IntConsumer progress) {
+        List<byte[]> records = new ArrayList<>();
+        while (records.size() < stretch.size()) {
+            int first = stretch.first() + records.size();
+            int end = shots.stream().filter(cut -> cut > first).reduce(stretch.end(), Math::min);
+            for (List<FrameMask> masks : outliner.process(read(first, end), () -> progress.accept(records.size()))) {
+                records.add(
+                        codec.encode(resized(stretch.first() + records.size(), masks, video.width(), video.height())));
+            }
+        }
+        return records;
+    }
+
+    private Shot read(int first, int end) {
+        List<RgbImage> pictures = new ArrayList<>();
+        List<List<FrameMask>> masks = new ArrayList<>();
+        TrackBuilder tracks = new TrackBuilder(MATCHING);
+        for (int frame = first; frame < end; frame++) {
+            RgbImage picture = source.read(frame);
+            boolean fits = picture.width() == width && picture.height() == height;
+            pictures.add(fits ? picture : new RgbImage(width, height, PlaneFilter.pixels(picture, width, height)));
+            FrameMasks found =
+                    resized(frame - first, codec.decode(refined.next()).masks(), width, height);
+            masks.add(found.masks());
+            tracks.add(found.from(MATCHING.minMaskScore()), motion.next());
+        }
+        return new Shot(first, pictures, masks, tracks.finish());
+    }
+
+    private static FrameMasks resized(int frame, List<FrameMask> masks, int width, int height) {
+        return new FrameMasks(
+                frame,
+                width,
+                height,
+                masks.stream()
+                        .map(mask -> mask.resized(width, height))
+                        .filter(mask -> mask.mask().area() > 0)
+                        .toList());
+    }
+}

@@ -1,0 +1,89 @@
+package io.flowcut.activities.instances.sam;
+
+import io.flowcut.activities.crf.ColourMeter;
+import io.flowcut.activities.flow.FlowEstimator;
+import io.flowcut.activities.mask.FrameMask;
+import io.flowcut.activities.mask.Identity;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.workflows.config.MatchingConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The masks of a shot by SAM: objects are {@linkplain ObjectTracker followed} through key frames and carried through the
+ * {@linkplain Span spans} between. A mask of FlowCut's that none of them accounts for stays.
+ */
+final class ShotMasks {
+    /** Drawings between key frames, for each span; what one does not use is left to the next. */
+    private static final int DRAWINGS_A_SPAN = 2;
+
+    /** Share of a mask of FlowCut's, or of an object, that they have in common when the object takes its place. */
+    private static final double REPLACED = 0.3;
+
+    private final Shot shot;
+    private final ObjectTracker follower;
+    private final FlowEstimator flow;
+    private final int width;
+    private final int height;
+
+    ShotMasks(Shot shot, Segmenter segmenter, FlowEstimator flow) {
+        this.shot = shot;
+        this.flow = flow;
+        width = shot.pictures().get(0).width();
+        height = shot.pictures().get(0).height();
+        follower = new ObjectTracker(
+                segmenter, new Crops(width, height), shot.pictures().size());
+    }
+
+    /** The masks of each frame, at the size of the pictures. */
+    List<List<FrameMask>> process() {
+        List<ObjectTracker.Found> objects =
+                follower.process(shot.tracks().stream().map(PromptTrack::of).toList());
+        if (objects.isEmpty()) {
+            return shot.masks();
+        }
+        List<List<FrameMask>> frames = new ArrayList<>();
+        int allowed = 0;
+        for (int first : follower.keyFrames()) {
+            int last = Objects.requireNonNullElse(follower.keyFrames().higher(first), first);
+            Span span = new Span(shot.pictures(), first, last, flow);
+            allowed += DRAWINGS_A_SPAN;
+            allowed -= span.fill(objects, follower, allowed);
+            for (int frame = first; frame < Math.max(last, first + 1); frame++) {
+                frames.add(masks(objects, span, frame));
+            }
+        }
+        return frames;
+    }
+
+    private List<FrameMask> masks(List<ObjectTracker.Found> objects, Span span, int frame) {
+        List<Rle> voted = MaskVote.on(
+                objects.stream().map(found -> span.claim(found.object(), frame)).toList(), width, height);
+        List<FrameMask> masks = new ArrayList<>();
+        for (int i = 0; i < voted.size(); i++) {
+            Rle outline = voted.get(i);
+            if (outline.area() > 0) {
+                // The masks that led to it were good enough to be matched.
+                double score = Math.max(
+                        MatchingConfig.DEFAULT.minMaskScore(), objects.get(i).score());
+                masks.add(new FrameMask(
+                        outline,
+                        score,
+                        ColourMeter.process(shot.pictures().get(frame), outline.decode()),
+                        new Identity(shot.first(), i)));
+            }
+        }
+        Rle taken = Rle.merge(voted, false);
+        for (FrameMask own : shot.masks().get(frame)) {
+            if (voted.stream().noneMatch(outline -> replaces(outline, own.mask())) && !replaces(taken, own.mask())) {
+                masks.add(new FrameMask(own.mask().without(taken), own.score(), own.colours()));
+            }
+        }
+        return masks;
+    }
+
+    private static boolean replaces(Rle outline, Rle mask) {
+        return Rle.intersection(outline, mask) > REPLACED * Math.min(outline.area(), mask.area());
+    }
+}

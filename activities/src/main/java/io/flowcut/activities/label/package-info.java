@@ -1,0 +1,5 @@
+/**
+ * The Temporal activities of labelling, which put the steps together. {@link io.flowcut.activities.label.ChunkKeys}
+ * derives the key of every result from the request, so that finished work is found again.
+ */
+package io.flowcut.activities.label;

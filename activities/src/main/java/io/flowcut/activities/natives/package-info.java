@@ -1,0 +1,4 @@
+/**
+ * Loads OpenBLAS, OpenCV and FFmpeg once, in a fixed order. A library that does not load is reported in one line.
+ */
+package io.flowcut.activities.natives;

@@ -1,0 +1,5 @@
+/**
+ * Runs a training in legs that survive the loss of a worker. It keeps checkpoints and the loss curve, and publishes the
+ * finished model.
+ */
+package io.flowcut.activities.training.run;

@@ -1,0 +1,40 @@
+package io.flowcut.activities.instances;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.foreground.FrameTokens;
+import io.flowcut.activities.foreground.MotionEvidence;
+import io.flowcut.activities.foreground.PannedShot;
+import io.flowcut.activities.mask.CoarseMask;
+import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.video.PlaneFilter;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TouchingObjectsTest {
+    @Test
+    void whatMovesScoresAboveASurerObjectThatStandsStill() {
+        NativeLibraries.load();
+        PannedShot shot = new PannedShot(0, 100, 103, 106, 109, 112, 115);
+        int width = PannedShot.WIDTH;
+        int height = PannedShot.HEIGHT;
+        float[][] values = new float[shot.frames()][width * height];
+        for (int t = 0; t < values.length; t++) {
+            for (int i = 0; i < width * height; i++) {
+                boolean square = shot.covers(t, (i % width + 0.5) / width, (i / width + 0.5) / height);
+                values[t][i] = square ? 0.85f : i % width < 40 ? 1 : 0;
+            }
+        }
+        List<FrameTokens> tokens = shot.tokens();
+        try (PlaneFilter filter = new PlaneFilter()) {
+            List<CoarseMask> masks = new TouchingObjects(height, width, filter)
+                    .process(values, shot.cells(), new MotionEvidence(filter).process(shot.cells(), tokens), tokens)
+                    .get(2)
+                    .masks();
+            assertThat(masks).hasSize(2);
+            int still = masks.get(0).tokens()[0] == 1 ? 0 : 1;
+            assertThat(masks.get(1 - still).score())
+                    .isGreaterThan(masks.get(still).score());
+        }
+    }
+}

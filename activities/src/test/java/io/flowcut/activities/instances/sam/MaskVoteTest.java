@@ -1,0 +1,72 @@
+package io.flowcut.activities.instances.sam;
+
+import static io.flowcut.activities.instances.sam.MaskPromptsTest.rectangle;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.Way;
+import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.natives.NativeLibraries;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+class MaskVoteTest {
+    private static final int SIDE = MaskPrompts.SIDE;
+    private static final Rle OBJECT = rectangle(30, 30, 70, 60);
+    private static final Rle WITH_SHADOW = rectangle(30, 30, 70, 70);
+
+    @BeforeAll
+    static void loadLibraries() {
+        NativeLibraries.load();
+    }
+
+    private static MaskVote.Claim claim(Rle outline, Way way, Optional<Rle> track) {
+        return new MaskVote.Claim(List.of(new WarpedMask(MaskPromptsTest.drawn(0, outline), way, 1)), track);
+    }
+
+    private static List<Rle> vote(MaskVote.Claim... claims) {
+        return MaskVote.on(List.of(claims), SIDE, SIDE);
+    }
+
+    /** A field of half the size, by which all moves so many pixels of the frame to the right. */
+    private static FlowField moving(float pixels) {
+        float[] vectors = new float[SIDE * SIDE / 2];
+        for (int i = 0; i < vectors.length; i += 2) {
+            vectors[i] = pixels / 2;
+        }
+        return new FlowField(SIDE / 2, SIDE / 2, vectors);
+    }
+
+    @Test
+    void outlinesComeAlongTheFlowOfSeveralFrames() {
+        Way step = Way.of(moving(-6), moving(6), 1);
+        assertThat(vote(claim(OBJECT, step.then(step), Optional.of(rectangle(42, 30, 82, 70)))))
+                .containsExactly(rectangle(42, 30, 82, 60));
+    }
+
+    @Test
+    void theTrackDecidesWhereTheFlowDoesNotLeadBack() {
+        assertThat(vote(claim(rectangle(25, 25, 70, 60), Way.of(moving(0), moving(20), 1), Optional.of(WITH_SHADOW))))
+                .containsExactly(WITH_SHADOW);
+    }
+
+    @Test
+    void ofTwoClaimsToOneObjectTheFirstGetsAll() {
+        assertThat(vote(
+                        claim(OBJECT, Way.staying(), Optional.empty()),
+                        claim(WITH_SHADOW, Way.staying(), Optional.empty())))
+                .containsExactly(OBJECT, rectangle(0, 0, 0, 0));
+    }
+
+    @Test
+    void specksGoAndPinholesAreFilled() {
+        BinaryMask noisy = OBJECT.decode();
+        noisy.pixels()[40 * SIDE + 40] = 0;
+        noisy.pixels()[65 * SIDE + 40] = 1;
+        assertThat(vote(claim(Rle.encode(noisy), Way.staying(), Optional.empty())))
+                .containsExactly(OBJECT);
+    }
+}

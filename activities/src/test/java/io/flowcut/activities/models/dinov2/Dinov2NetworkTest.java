@@ -1,0 +1,61 @@
+package io.flowcut.activities.models.dinov2;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.offset;
+
+import ai.djl.Device;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class Dinov2NetworkTest {
+    @TempDir
+    Path folder;
+
+    private Dinov2Network load(int atATime) {
+        return Dinov2Network.load(
+                new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu()),
+                folder.resolve("model.safetensors"),
+                atATime);
+    }
+
+    private void copy(String resource, String name) throws IOException {
+        try (InputStream in = Dinov2NetworkTest.class.getResourceAsStream("/pretrained/" + resource)) {
+            Files.copy(in, folder.resolve(name));
+        }
+    }
+
+    /** Two pictures of another size than that of its training, so that places are interpolated. */
+    @ParameterizedTest
+    @CsvSource({"dinov2-plain, 1", "dinov2-gated, 1", "dinov2-registers, 1", "dinov2-registers, 2"})
+    void computesWhatTheAuthorsLibraryDoes(String name, int atATime) throws IOException {
+        copy(name + ".safetensors", "model.safetensors");
+        copy(name + ".json", "config.json");
+        var arrays = WeightsFile.read(folder.resolve("model.safetensors"));
+        Tensor expected = arrays.get("expected");
+        try (Dinov2Network network = load(atATime)) {
+            Tensor found = network.run(arrays.get("picture"));
+            assertThat(found.shape()).isEqualTo(expected.shape());
+            assertThat(found.values()).containsExactly(expected.values(), offset(1e-4f));
+        }
+    }
+
+    @Test
+    void namesTheNetworksThatItKnowsWhenItIsGivenAnother() throws IOException {
+        Files.writeString(folder.resolve("config.json"), "{\"model_type\": \"bert\"}");
+        assertThatThrownBy(() -> load(1))
+                .isInstanceOf(FlowCutException.class)
+                .hasMessageContaining(
+                        "config.json: the network is bert, which FlowCut does not know; it knows dinov2,");
+    }
+}

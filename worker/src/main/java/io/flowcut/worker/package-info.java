@@ -1,0 +1,5 @@
+/**
+ * The entry point of the program. The packages below hold its commands, its configuration and its connections to
+ * services.
+ */
+package io.flowcut.worker;
