@@ -26,10 +26,11 @@ import java.util.stream.Stream;
 
 /**
  * Makes the workers of an application do FlowCut's work beside their own: given to a client, or to one worker factory, it
- * adds a worker for each of FlowCut's task queues when the factory starts.
+ * adds a worker for each of FlowCut's task queues when the factory starts. Only a client can encrypt payloads: where
+ * FLOWCUT_PAYLOAD_KEYS is set, a factory whose client does not use these keys refuses to start.
  */
 public final class FlowCutPlugin extends SimplePlugin {
-    private final Map<String, String> environment = System.getenv();
+    private final Map<String, String> environment;
     private final FlowCutConfig config;
     private final Set<WorkerQueue> queues;
     private Optional<ApplicationWorkers> workers = Optional.empty();
@@ -42,16 +43,17 @@ public final class FlowCutPlugin extends SimplePlugin {
      * @throws FlowCutException of type Config that names a setting which is unknown or not allowed
      */
     public FlowCutPlugin(Map<String, ?> settings) {
-        this(settings, EnumSet.allOf(WorkerQueue.class));
+        this(settings, EnumSet.allOf(WorkerQueue.class), System.getenv());
     }
 
     /** @param queues as {@code flowcut worker --queues} takes them */
     public FlowCutPlugin(Map<String, ?> settings, String queues) {
-        this(settings, WorkerQueue.parse(queues));
+        this(settings, WorkerQueue.parse(queues), System.getenv());
     }
 
-    private FlowCutPlugin(Map<String, ?> settings, Set<WorkerQueue> queues) {
+    FlowCutPlugin(Map<String, ?> settings, Set<WorkerQueue> queues, Map<String, String> environment) {
         super("io.flowcut");
+        this.environment = environment;
         config = new ConfigLoader(new ConfigSchema(), environment).ofApplication(settings);
         this.queues = queues;
     }
@@ -79,6 +81,11 @@ public final class FlowCutPlugin extends SimplePlugin {
 
     @Override
     public void startWorkerFactory(WorkerFactory factory, Consumer<WorkerFactory> next) {
+        EncryptingCodec.require(
+                factory.getWorkflowClient().getOptions().getDataConverter(),
+                environment,
+                "give FlowCutPlugin to the client (WorkflowClientOptions.setPlugins) instead of the worker factory, after any"
+                        + " plugin that sets a data converter");
         workers.orElseThrow().addTo(factory, queues);
         next.accept(factory);
     }

@@ -2,6 +2,8 @@ package io.flowcut.worker.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.api.common.v1.Payload;
 import io.temporal.common.converter.CodecDataConverter;
 import io.temporal.common.converter.DataConverter;
@@ -52,6 +54,41 @@ public final class EncryptingCodec implements PayloadCodec {
         return PayloadKeys.fromEnvironment(environment)
                 .map(keys -> around(conversion, keys))
                 .orElse(conversion);
+    }
+
+    /**
+     * Makes sure that a conversion encrypts with the keys that the environment names, if it names any. The conversion is tried
+     * out, since an application may have wrapped or replaced it.
+     *
+     * @param remedy what the user is to do otherwise
+     * @throws FlowCutException of type Config when it does not
+     */
+    public static void require(DataConverter conversion, Map<String, String> environment, String remedy) {
+        PayloadKeys.fromEnvironment(environment).ifPresent(keys -> {
+            if (!encrypts(conversion, keys)) {
+                String variable = environment.containsKey(PayloadKeys.VARIABLE)
+                        ? PayloadKeys.VARIABLE
+                        : PayloadKeys.FILE_VARIABLE;
+                throw new FlowCutException(
+                        ErrorType.CONFIG,
+                        variable
+                                + " is set, but the Temporal client does not encrypt with these keys, so histories would be"
+                                + " stored in the clear; " + remedy);
+            }
+        });
+    }
+
+    private static boolean encrypts(DataConverter conversion, PayloadKeys keys) {
+        String sample = "a payload of FlowCut";
+        try {
+            Payload written = conversion.toPayload(sample).orElseThrow();
+            Payload encrypted = dataConverter(keys).toPayload(sample).orElseThrow();
+            return !written.getData().toStringUtf8().contains(sample)
+                    && sample.equals(conversion.fromPayload(encrypted, String.class, String.class));
+        } catch (DataConverterException e) {
+            // It does not know the encoding, or lacks the key.
+            return false;
+        }
     }
 
     /** Failures' messages and stack traces are encrypted as well. */

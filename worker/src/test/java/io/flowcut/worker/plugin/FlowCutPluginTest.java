@@ -8,6 +8,7 @@ import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.service.EmbeddedService;
+import io.flowcut.worker.service.WorkerQueue;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelResult;
@@ -15,9 +16,13 @@ import io.flowcut.workflows.api.LabelVideos;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowClientOptions;
+import io.temporal.client.WorkflowClientPlugin;
 import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowOptions;
+import io.temporal.common.SimplePlugin;
+import io.temporal.common.converter.DefaultDataConverter;
 import io.temporal.worker.WorkerFactory;
+import io.temporal.worker.WorkerFactoryOptions;
 import io.temporal.workflow.ChildWorkflowOptions;
 import io.temporal.workflow.Workflow;
 import io.temporal.workflow.WorkflowInterface;
@@ -25,6 +30,8 @@ import io.temporal.workflow.WorkflowMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -139,5 +146,70 @@ class FlowCutPluginTest {
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("did you mean storage.uri?");
         assertThatThrownBy(() -> new FlowCutPlugin(Map.of(), "cpu,gpus")).hasMessageContaining("gpus is not allowed");
+    }
+
+    private FlowCutPlugin withKeys() {
+        return new FlowCutPlugin(
+                Map.of(
+                        "storage.uri",
+                        folder.resolve("store").toString(),
+                        "storage.scratch",
+                        folder.resolve("scratch").toString()),
+                EnumSet.of(WorkerQueue.CPU),
+                Map.of("FLOWCUT_PAYLOAD_KEYS", "k1:" + Base64.getEncoder().encodeToString(new byte[32])));
+    }
+
+    private static WorkflowClient client(EmbeddedService service, WorkflowClientPlugin... plugins) {
+        return WorkflowClient.newInstance(
+                service.client().getWorkflowServiceStubs(),
+                WorkflowClientOptions.newBuilder().setPlugins(plugins).build());
+    }
+
+    @Test
+    void aFactoryWhoseClientDoesNotEncryptRefusesToStartWhenKeysAreSet() {
+        SimplePlugin plain = new SimplePlugin("plain") {
+            @Override
+            public void configureWorkflowClient(WorkflowClientOptions.Builder builder) {
+                builder.setDataConverter(DefaultDataConverter.newDefaultInstance());
+            }
+        };
+        try (EmbeddedService service = new EmbeddedService()) {
+            WorkerFactory withPlugin = WorkerFactory.newInstance(
+                    service.client(),
+                    WorkerFactoryOptions.newBuilder().setPlugins(withKeys()).build());
+            WorkerFactory overridden = WorkerFactory.newInstance(client(service, withKeys(), plain));
+
+            for (WorkerFactory factory : List.of(withPlugin, overridden)) {
+                assertThatThrownBy(factory::start)
+                        .isInstanceOf(FlowCutException.class)
+                        .hasMessageStartingWith("FLOWCUT_PAYLOAD_KEYS is set, but the Temporal client does not encrypt")
+                        .hasMessageContaining("give FlowCutPlugin to the client");
+                assertThat(factory.isStarted()).isFalse();
+                factory.shutdownNow();
+            }
+        }
+    }
+
+    @Test
+    void aClientWithThePluginStoresNothingInTheClear() {
+        try (EmbeddedService service = new EmbeddedService()) {
+            WorkflowClient client = client(service, withKeys());
+            WorkerFactory factory = WorkerFactory.newInstance(client);
+            factory.start();
+            LabelVideos labels = client.newWorkflowStub(
+                    LabelVideos.class,
+                    WorkflowOptions.newBuilder()
+                            .setTaskQueue(TaskQueues.CPU)
+                            .setWorkflowId("labels")
+                            .build());
+
+            assertThatThrownBy(() -> labels.labelVideos(new LabelRequest(List.of("/confidential"), folder + "/out")))
+                    .hasStackTraceContaining("/confidential: no such file or folder");
+
+            assertThat(client.fetchHistory("labels").getHistory().toString())
+                    .contains("binary/encrypted")
+                    .doesNotContain("confidential");
+            factory.shutdownNow();
+        }
     }
 }
