@@ -137,7 +137,7 @@ public final class Job {
                 Opened opened = new Opened(config, service, storage, folder, staging, started);
                 Submission<R> submission = kind.submission(opened, steps);
                 worker.start();
-                submit(service, submission);
+                submit(service, storage, submission);
                 Optional<R> result = follow(service.client(), submission.id(), submission.result(), listener, stop);
                 if (result.isEmpty()) {
                     boolean drained =
@@ -169,9 +169,9 @@ public final class Job {
                 + "/" + OutputNames.ARTIFACTS;
     }
 
-    private void submit(TemporalService service, Submission<?> submission) {
+    private void submit(TemporalService service, Storage storage, Submission<?> submission) {
         String id = submission.id();
-        if (new Jobs(service.client()).submit(submission, Priority.getDefaultInstance(), true)
+        if (new Jobs(service.client()).submit(submission, storage, Priority.getDefaultInstance(), true)
                 == Jobs.Submitted.RUNNING) {
             listener.note("goes on with job " + id + ", which is at work already");
         } else if (service.durable()) {

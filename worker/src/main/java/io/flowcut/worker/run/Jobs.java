@@ -1,5 +1,7 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -18,21 +20,34 @@ import io.temporal.client.WorkflowException;
 import io.temporal.client.WorkflowExecutionAlreadyStarted;
 import io.temporal.client.WorkflowExecutionDescription;
 import io.temporal.client.WorkflowExecutionMetadata;
+import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowNotFoundException;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowServiceException;
+import io.temporal.client.WorkflowStub;
 import io.temporal.common.Priority;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The jobs of a Temporal service: labelling, assembling and training. A job's id is derived from what it is asked to do ({@link WorkflowIds}), so that two submissions of the same are one job.
  */
 public final class Jobs {
+    private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
+
+    /** How long a job that is started anew may take to stop; a step whose worker is gone holds it up for its heartbeat timeout. */
+    private static final long CANCELLATION_MINUTES = 5;
+
     private final WorkflowClient client;
     private final double price;
 
@@ -58,13 +73,62 @@ public final class Jobs {
     /**
      * Starts a job, unless the same is at work or done. While it is at work, the service itself refuses a second
      * workflow of this id, also when both come at the same moment. One that failed or was cancelled is started anew and
-     * finds in the store what is finished.
+     * finds in the store what is finished. So is one that is done, when its input files have changed since.
      *
+     * @param storage where its inputs are looked at
      * @param order which job's steps go first; its videos and their steps inherit it
-     * @param again whether a job that is done shall run again
+     * @param again whether a job that is done shall run again, and one at work on inputs that have changed is cancelled
+     * @throws FlowCutException of type Config when the job is at work on inputs that have changed, and is not to run again
      */
-    public Submitted submit(Job.Submission<?> submission, Priority order, boolean again) {
+    public Submitted submit(Job.Submission<?> submission, Storage storage, Priority order, boolean again) {
         String id = submission.id();
+        String inputs = InputState.of(submission.request(), storage);
+        Submitted state = start(submission, inputs, order, again);
+        if (state == Submitted.STARTED || hasInputs(id, inputs)) {
+            return state;
+        }
+        if (state == Submitted.RUNNING) {
+            if (!again) {
+                throw new FlowCutException(
+                        ErrorType.CONFIG,
+                        "job " + id
+                                + " is running, but its input files have changed since it was submitted; --again cancels"
+                                + " it and starts it anew, reusing what is finished");
+            }
+            cancelAndWait(id);
+        }
+        return start(submission, inputs, order, true);
+    }
+
+    /** Whether a job was submitted with its inputs in this state. Earlier releases did not record it, and are believed. */
+    private boolean hasInputs(String id, String inputs) {
+        Object recorded = describe(id).getMemo(Memos.INPUTS, String.class);
+        return recorded == null || recorded.equals(inputs);
+    }
+
+    private void cancelAndWait(String id) {
+        LOG.warn("job {} is cancelled and started anew: its inputs have changed since it was submitted", id);
+        WorkflowStub job = client.newUntypedWorkflowStub(id);
+        try {
+            job.cancel();
+            job.getResult(CANCELLATION_MINUTES, TimeUnit.MINUTES, Object.class);
+        } catch (WorkflowFailedException | WorkflowNotFoundException e) {
+            LOG.debug("job {} has ended", id, e);
+        } catch (TimeoutException e) {
+            throw new FlowCutException(
+                    ErrorType.SERVICE,
+                    "job " + id
+                            + " was cancelled because its inputs have changed, but no worker has ended it yet; submit it again later",
+                    e);
+        } catch (WorkflowException | StatusRuntimeException e) {
+            throw refused("job " + id + " cannot be cancelled", e);
+        }
+    }
+
+    private Submitted start(Job.Submission<?> submission, String inputs, Priority order, boolean again) {
+        String id = submission.id();
+        Map<String, Object> memo = new HashMap<>(submission.memo());
+        memo.put(Memos.INPUTS, inputs);
         WorkflowOptions options = WorkflowOptions.newBuilder()
                 .setTaskQueue(TaskQueues.CPU)
                 .setWorkflowId(id)
@@ -72,7 +136,7 @@ public final class Jobs {
                         again
                                 ? WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE
                                 : WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE_FAILED_ONLY)
-                .setMemo(submission.memo())
+                .setMemo(memo)
                 .setPriority(order)
                 .build();
         try {

@@ -139,8 +139,11 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         if (!replace) {
             check(output, storage, request);
         }
+        // A job that is done has to run again where another one has written over its labels.
+        boolean anew = again || (replace && !output.isOf(storage.files(), submission.id()));
         output.claim(storage.files(), submission.id());
-        return new Submitted(submission.id(), request.videos(), new Jobs(client).submit(submission, order, again));
+        return new Submitted(
+                submission.id(), request.videos(), new Jobs(client).submit(submission, storage, order, anew));
     }
 
     /** Looks whether the output folder is free for what is asked, or has its labels already. */

@@ -64,10 +64,13 @@ final class QuickVideos {
             String dataset = request.reportTo().orElseThrow();
             try {
                 VideoResult result = label(request.video());
-                report(dataset, VideoEnd.labelled(result));
+                report(dataset, VideoEnd.labelled(result).of(request.job()));
                 return result;
             } catch (ApplicationFailure e) {
-                report(dataset, VideoEnd.failed(request.video().videoId(), FailureCause.of(e), GpuUse.NONE));
+                report(
+                        dataset,
+                        VideoEnd.failed(request.video().videoId(), FailureCause.of(e), GpuUse.NONE)
+                                .of(request.job()));
                 throw e;
             }
         }
@@ -104,6 +107,9 @@ final class QuickVideos {
 
         @Override
         public void reportTo(String workflowId) {}
+
+        @Override
+        public void giveWay() {}
     }
 
     /** The steps of the dataset. */

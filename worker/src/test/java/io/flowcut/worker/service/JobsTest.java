@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.run.JobStatus;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.api.LabelRequest;
+import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.api.LabelVideos;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
+import io.temporal.client.WorkflowOptions;
+import io.temporal.client.WorkflowStub;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +120,78 @@ class JobsTest {
             assertThat(submitted.exitCode()).as(submitted.err()).isZero();
             assertThat(cluster.result(submitted.lastLine()).exitCode()).isZero();
             assertThat(moved.resolve("annotations.json")).hasBinaryContent(labels);
+        }
+    }
+
+    /** Puts a clip of other content and length in a folder. */
+    private Path clip(String place, int frames) throws Exception {
+        DemoClipFolder clip = new DemoClipFolder(folder.resolve("made-" + frames));
+        clip.write(new DemoClip(new DemoClip.Options(frames, frames, 1, 160, 64)));
+        Path video = folder.resolve(place);
+        WorkFolder.remove(video);
+        Files.createDirectories(video.getParent());
+        return Files.move(clip.frames(), video);
+    }
+
+    private int framesLabelled(Path out) throws Exception {
+        return JSON.readTree(out.resolve("annotations.json").toFile())
+                .at("/videos/0/length")
+                .asInt();
+    }
+
+    @Test
+    void labelVideosThatIsTerminatedAndStartedOnAnotherVideoEndsWithThatVideo() throws Exception {
+        WorkflowClient client = server.client();
+        WorkflowOptions fixedId = WorkflowOptions.newBuilder()
+                .setTaskQueue(TaskQueues.CPU)
+                .setWorkflowId("my-labels")
+                .build();
+        Path out = folder.resolve("tuesday-labels");
+        try (Cluster cluster = new Cluster(server, folder)) {
+            cluster.worker();
+            WorkflowStub monday = client.newUntypedWorkflowStub("LabelVideos", fixedId);
+            monday.start(new LabelRequest(List.of(clip("monday/clip", 48).toString()), folder + "/monday-labels"));
+            LabelRequest tuesday =
+                    new LabelRequest(List.of(clip("tuesday/clip", 5).toString()), out.toString());
+            cluster.await("my-labels", status -> status.total() == 48);
+            monday.terminate("by the test");
+
+            LabelResult result =
+                    client.newWorkflowStub(LabelVideos.class, fixedId).labelVideos(tuesday);
+
+            assertThat(result.counts().frames()).isEqualTo(5);
+            assertThat(framesLabelled(out)).isEqualTo(5);
+            assertThat(out.resolve("run.json"))
+                    .content()
+                    .contains("tuesday/clip")
+                    .doesNotContain("monday");
+        }
+    }
+
+    @Test
+    void aJobWhoseVideoWasReplacedIsNotTheSameJob() throws Exception {
+        try (Cluster cluster = new Cluster(server, folder)) {
+            Path video = clip("videos/clip", 3);
+            String job = cluster.submit(video);
+            assertThat(cluster.run("pause", job).exitCode()).isZero();
+            cluster.worker();
+            String[] submit = Cluster.quick(
+                            "submit", video.toString(), "--out", cluster.out().toString(), "--name", "t", "--json")
+                    .toArray(String[]::new);
+            assertThat(lastLine(cluster.run(submit)).get("state").asText()).isEqualTo("running");
+
+            clip("videos/clip", 4);
+            assertThat(cluster.run(submit).err())
+                    .contains("its input files have changed since it was submitted; --again");
+            assertThat(cluster.result(cluster.submit(video, "--again")).exitCode())
+                    .isZero();
+            assertThat(framesLabelled(cluster.out())).isEqualTo(4);
+            assertThat(lastLine(cluster.run(submit)).get("state").asText()).isEqualTo("done");
+
+            clip("videos/clip", 5);
+            assertThat(lastLine(cluster.run(submit)).get("state").asText()).isEqualTo("started");
+            assertThat(cluster.result(job).exitCode()).isZero();
+            assertThat(framesLabelled(cluster.out())).isEqualTo(5);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.flowcut.workflows.dataset;
 
+import io.flowcut.workflows.Memos;
 import io.temporal.workflow.Workflow;
 
 /** Labels a dataset whose manifest is in the store already. */
@@ -11,7 +12,8 @@ public final class DatasetWorkflowImpl extends Labelling<DatasetResult> implemen
 
     @Override
     protected void continueAsNew(DatasetRequest rest) {
-        Workflow.newContinueAsNewStub(DatasetWorkflow.class).labelDataset(rest);
+        Workflow.newContinueAsNewStub(DatasetWorkflow.class, Memos.carriedOver())
+                .labelDataset(rest);
     }
 
     @Override

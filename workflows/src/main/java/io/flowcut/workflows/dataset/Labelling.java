@@ -264,6 +264,10 @@ public abstract class Labelling<R> implements LabellingControls {
 
     @Override
     public void videoEnded(VideoEnd end) {
+        if (end.job().isPresent() && !end.job().equals(VideoWindow.job())) {
+            // An earlier job under this workflow id left it running.
+            return;
+        }
         if (ends.put(end.videoId(), end) == null) {
             gpu = gpu.plus(end.gpu());
         }

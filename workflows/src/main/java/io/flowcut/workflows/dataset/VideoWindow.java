@@ -43,6 +43,10 @@ import org.slf4j.Logger;
  *
  * <p>Every video reports its end by a signal to the dataset's workflow, whichever of its runs is at work then. So when
  * the history of a run is full, the next run goes on with the videos in work, and none of them is waited for.
+ *
+ * <p>A job that was terminated leaves its videos running, under the ids that the next job of the same id needs. They are
+ * never adopted: even where the request is the same, the file may have changed since they read it. They are told to give way,
+ * and the new workflows find in the store what was finished for the same content and settings.
  */
 final class VideoWindow {
     /** Videos in work at most: for each of them the history keeps room. */
@@ -69,6 +73,9 @@ final class VideoWindow {
     /** Time for a workflow that has reported its end to close; until then no other can have its id. */
     private static final Duration CLOSING = Duration.ofSeconds(5);
 
+    /** First pause before a video is started again whose id is taken; each further one is twice as long. */
+    private static final Duration GIVING_WAY = Duration.ofSeconds(2);
+
     private static final FailureCause TERMINATED = new FailureCause("Terminated", "somebody terminated its workflow");
 
     private static final Logger LOG = Workflow.getLogger(VideoWindow.class);
@@ -76,6 +83,10 @@ final class VideoWindow {
     private static final class Video {
         final PlacedVideo entry;
         final RunningVideo names;
+
+        /** What its report must say of the job; empty where any report is its own. */
+        Optional<String> job = Optional.empty();
+
         boolean started;
         boolean paused;
 
@@ -94,6 +105,11 @@ final class VideoWindow {
     private final Consumer<VideoOutcome> onOutcome;
     private final Map<String, VideoEnd> ends;
     private final int eventsAtTheEnd;
+
+    /** Whether this run was begun by a release that adopted any video under the id that it needed. */
+    private final boolean adopts =
+            Workflow.getVersion("no adoption", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
+
     private final Map<Integer, VideoOutcome> outcomes = new TreeMap<>();
     private final Map<Integer, Video> inWork = new LinkedHashMap<>();
     private final List<Promise<Void>> coroutines = new ArrayList<>();
@@ -274,7 +290,8 @@ final class VideoWindow {
     }
 
     private Optional<VideoEnd> end(Video video) {
-        return Optional.ofNullable(ends.get(video.names.videoId()));
+        return Optional.ofNullable(ends.get(video.names.videoId()))
+                .filter(end -> video.job.isEmpty() || video.job.equals(end.job()));
     }
 
     /** Waits for the report of a video; cancels the video when this is cancelled. */
@@ -288,16 +305,46 @@ final class VideoWindow {
         return end(video).orElseThrow();
     }
 
+    /** Tells this job, in all of its runs, from other jobs under the same workflow id. */
+    static Optional<String> job() {
+        return Optional.of(Workflow.getInfo().getFirstExecutionRunId());
+    }
+
     private void start(Video video) {
-        ends.remove(video.names.videoId());
         video.paused = false;
+        video.job = adopts ? Optional.empty() : job();
+        for (Duration pause = GIVING_WAY; !startChild(video); pause = pause.multipliedBy(2)) {
+            if (adopts) {
+                askToReport(video);
+                break;
+            }
+            if (pause.compareTo(CANCELLATION) > 0) {
+                fail(
+                        video,
+                        new FailureCause(
+                                ErrorType.CONFIG.typeName(),
+                                "another workflow has the id " + video.names.workflowId() + " and does not end"));
+                break;
+            }
+            // A signal, and no cancellation: a workflow of the user's that happens to have this id takes no harm.
+            reach(video, VideoWorkflow::giveWay);
+            Workflow.sleep(pause);
+        }
+        video.started = true;
+    }
+
+    /** Starts the workflow of a video; returns false when a running one has its id. */
+    private boolean startChild(Video video) {
+        ends.remove(video.names.videoId());
         VideoRequest labelling = new VideoRequest(
-                        video.entry.video(),
-                        request.config(),
-                        Optional.of(request.name()),
-                        request.searchAttributes(),
-                        Optional.empty())
-                .reportingTo(Optional.of(Workflow.getInfo().getWorkflowId()));
+                video.entry.video(),
+                request.config(),
+                Optional.of(request.name()),
+                request.searchAttributes(),
+                Optional.empty(),
+                0,
+                Optional.of(Workflow.getInfo().getWorkflowId()),
+                video.job);
         VideoWorkflow workflow = Workflow.newChildWorkflowStub(
                 VideoWorkflow.class,
                 ChildWorkflowOptions.newBuilder()
@@ -316,14 +363,13 @@ final class VideoWindow {
                         Workflow.getWorkflowExecution(workflow).get();
                     })
                     .run();
+            return true;
         } catch (TemporalFailure e) {
             if (!(e.getCause() instanceof WorkflowExecutionAlreadyStarted)) {
                 throw e;
             }
-            // It is in work already, as after a dataset that was terminated.
-            askToReport(video);
+            return false;
         }
-        video.started = true;
     }
 
     private void cancel(Video video) {
@@ -340,9 +386,16 @@ final class VideoWindow {
     /** Asks a video to report its end to this workflow. One that is gone without a report was terminated. */
     private void askToReport(Video video) {
         String dataset = Workflow.getInfo().getWorkflowId();
-        String videoId = video.names.videoId();
         if (!reach(video, workflow -> workflow.reportTo(dataset))) {
-            ends.putIfAbsent(videoId, VideoEnd.failed(videoId, TERMINATED, GpuUse.NONE));
+            fail(video, TERMINATED);
+        }
+    }
+
+    /** Reports for a video that cannot do so itself, unless it has. */
+    private void fail(Video video, FailureCause cause) {
+        String videoId = video.names.videoId();
+        if (end(video).isEmpty()) {
+            ends.put(videoId, VideoEnd.failed(videoId, cause, GpuUse.NONE).of(video.job));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.flowcut.workflows.training;
 
+import io.flowcut.workflows.Memos;
 import io.temporal.workflow.Workflow;
 
 /** Trains a model by a request that names all settings. */
@@ -11,6 +12,7 @@ public final class TrainingWorkflowImpl extends Training implements TrainingWork
 
     @Override
     protected void continueAsNew(TrainingRequest rest) {
-        Workflow.newContinueAsNewStub(TrainingWorkflow.class).trainModel(rest);
+        Workflow.newContinueAsNewStub(TrainingWorkflow.class, Memos.carriedOver())
+                .trainModel(rest);
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.workflows.video;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.error.FailureCause;
 import java.util.Optional;
@@ -11,9 +12,17 @@ import java.util.Optional;
  * @param result what came out
  * @param failure why nothing did
  * @param gpu what it has taken of the GPU queue's workers
+ * @param job as in its {@link VideoRequest}
  */
-public record VideoEnd(String videoId, Optional<VideoResult> result, Optional<FailureCause> failure, GpuUse gpu) {
+public record VideoEnd(
+        String videoId,
+        Optional<VideoResult> result,
+        Optional<FailureCause> failure,
+        GpuUse gpu,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> job) {
     public VideoEnd {
+        // Earlier releases wrote none.
+        job = job == null ? Optional.empty() : job;
         if (result.isPresent() == failure.isPresent()) {
             throw new IllegalArgumentException("a video either has a result or failed");
         }
@@ -21,11 +30,20 @@ public record VideoEnd(String videoId, Optional<VideoResult> result, Optional<Fa
 
     public static VideoEnd labelled(VideoResult result) {
         return new VideoEnd(
-                result.info().source().videoId(), Optional.of(result), Optional.empty(), GpuUse.of(result.stats()));
+                result.info().source().videoId(),
+                Optional.of(result),
+                Optional.empty(),
+                GpuUse.of(result.stats()),
+                Optional.empty());
     }
 
     /** A video that failed or was cancelled. */
     public static VideoEnd failed(String videoId, FailureCause failure, GpuUse gpu) {
-        return new VideoEnd(videoId, Optional.empty(), Optional.of(failure), gpu);
+        return new VideoEnd(videoId, Optional.empty(), Optional.of(failure), gpu, Optional.empty());
+    }
+
+    /** The same as the answer to a job. */
+    public VideoEnd of(Optional<String> asking) {
+        return new VideoEnd(videoId, result, failure, gpu, asking);
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.workflows.video;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.config.PipelineConfig;
 import java.util.Optional;
 
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param resumeFrom where an earlier run of the same workflow stopped to keep its history short; empty at first
  * @param restarts how often the workflow began from the start again because stored objects were lost
  * @param reportTo id of the workflow that is told how this one ends, if any
+ * @param job tells the job that started this workflow from other jobs under the same id; its report repeats it
  */
 public record VideoRequest(
         VideoSource video,
@@ -19,7 +21,13 @@ public record VideoRequest(
         boolean searchAttributes,
         Optional<VideoCheckpoint> resumeFrom,
         int restarts,
-        Optional<String> reportTo) {
+        Optional<String> reportTo,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> job) {
+    public VideoRequest {
+        // Earlier releases wrote none.
+        job = job == null ? Optional.empty() : job;
+    }
+
     /** A video that was not begun before. */
     public VideoRequest(
             VideoSource video,
@@ -27,7 +35,7 @@ public record VideoRequest(
             Optional<String> dataset,
             boolean searchAttributes,
             Optional<VideoCheckpoint> resumeFrom) {
-        this(video, config, dataset, searchAttributes, resumeFrom, 0, Optional.empty());
+        this(video, config, dataset, searchAttributes, resumeFrom, 0, Optional.empty(), Optional.empty());
     }
 
     /** A video of no dataset, without search attributes. */
@@ -37,16 +45,18 @@ public record VideoRequest(
 
     /** The same request, to go on from a checkpoint. */
     public VideoRequest resumingFrom(VideoCheckpoint checkpoint) {
-        return new VideoRequest(video, config, dataset, searchAttributes, Optional.of(checkpoint), restarts, reportTo);
+        return new VideoRequest(
+                video, config, dataset, searchAttributes, Optional.of(checkpoint), restarts, reportTo, job);
     }
 
     /** The same request from the first step on: what the store still has is found again, and the rest computed. */
     public VideoRequest startingOver() {
-        return new VideoRequest(video, config, dataset, searchAttributes, Optional.empty(), restarts + 1, reportTo);
+        return new VideoRequest(
+                video, config, dataset, searchAttributes, Optional.empty(), restarts + 1, reportTo, job);
     }
 
     /** The same request, whose end a workflow is to be told. */
     public VideoRequest reportingTo(Optional<String> workflowId) {
-        return new VideoRequest(video, config, dataset, searchAttributes, resumeFrom, restarts, workflowId);
+        return new VideoRequest(video, config, dataset, searchAttributes, resumeFrom, restarts, workflowId, job);
     }
 }

@@ -36,4 +36,8 @@ public interface VideoWorkflow {
      */
     @SignalMethod
     void reportTo(String workflowId);
+
+    /** Stops this video without a report, because a later job needs its workflow id. What is finished stays in the store. */
+    @SignalMethod
+    void giveWay();
 }

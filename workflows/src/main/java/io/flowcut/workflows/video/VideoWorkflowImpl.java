@@ -35,21 +35,40 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
     private final WorkflowStatus status = new WorkflowStatus();
     private @Nullable ChunkProgress progress;
     private Optional<String> listener = Optional.empty();
+    private Optional<CancellationScope> work = Optional.empty();
+    private boolean replaced;
     private long frames;
 
     @Override
     public VideoResult labelVideo(VideoRequest request) {
         // The signal may have come before the workflow method began.
         listener = listener.or(request::reportTo);
-        status.begin(request.dataset(), request.searchAttributes());
         try {
-            VideoResult result = labelOrStartOver(request);
-            report(VideoEnd.labelled(result));
+            VideoResult result = untilReplaced(request);
+            report(VideoEnd.labelled(result).of(request.job()));
             return result;
         } catch (TemporalFailure e) {
-            report(VideoEnd.failed(request.video().videoId(), FailureCause.of(e), gpu()));
+            if (replaced) {
+                status.end("failed");
+                throw ApplicationFailure.newNonRetryableFailure(
+                        "a later job has taken over this workflow id", "Replaced");
+            }
+            report(VideoEnd.failed(request.video().videoId(), FailureCause.of(e), gpu())
+                    .of(request.job()));
             throw e;
         }
+    }
+
+    /** Labels the video in a scope that {@link #giveWay} cancels. */
+    private VideoResult untilReplaced(VideoRequest request) {
+        List<VideoResult> result = new ArrayList<>();
+        CancellationScope scope = Workflow.newCancellationScope(() -> {
+            status.begin(request.dataset(), request.searchAttributes());
+            result.add(labelOrStartOver(request));
+        });
+        work = Optional.of(scope);
+        scope.run();
+        return result.get(0);
     }
 
     /** Tells the workflow that wants to know, also when this one is cancelled; again when one asks meanwhile. */
@@ -225,5 +244,14 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
     @Override
     public void reportTo(String workflowId) {
         listener = Optional.of(workflowId);
+    }
+
+    @Override
+    public void giveWay() {
+        // A signal that comes before the workflow method is sent again.
+        work.ifPresent(scope -> {
+            replaced = true;
+            scope.cancel("a later job needs the workflow id");
+        });
     }
 }

@@ -122,7 +122,7 @@ class DatasetWorkflowTest {
     }
 
     @Test
-    void waitsForAVideoThatIsInWorkAlready(TestWorkflowEnvironment environment) {
+    void labelsOtherVideosWhileOneThatWasInWorkAlreadyGivesWay(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         VideoWorkflow already = workers.video(ID + "/v1");
         steps.behave(call -> {
@@ -137,7 +137,7 @@ class DatasetWorkflowTest {
         DatasetResult result = workers.dataset(ID).labelDataset(request);
 
         assertThat(result.failures()).isEmpty();
-        assertThat(steps.calls("probe")).hasSize(3);
+        assertThat(steps.calls("probe")).hasSize(4).endsWith("probe v1 0");
         assertThat(steps.calls("exportMasks")).hasSize(3).endsWith("exportMasks v1 0");
     }
 

@@ -59,6 +59,8 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     private volatile Behaviour behaviour = call -> {};
     private volatile int lines = Integer.MAX_VALUE;
     private volatile String host = HOST;
+    private volatile String folder = "file:/videos/";
+    private volatile String content = "1".repeat(64);
 
     /** A reference to nothing, told apart by its name. */
     public static ArtifactRef ref(String name) {
@@ -102,6 +104,13 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     /** Has the refined masks of these chunks. */
     public FakeSteps refined(Integer... chunks) {
         refined.addAll(List.of(chunks));
+        return this;
+    }
+
+    /** Lets the videos of the manifest lie in this folder from now on, with content whose digest repeats this digit. */
+    public FakeSteps videosIn(String uri, char digit) {
+        folder = uri;
+        content = String.valueOf(digit).repeat(64);
         return this;
     }
 
@@ -159,7 +168,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         ArtifactRef index = ref(source.videoId() + "/index");
         return new VideoInfo(
                 source,
-                "1".repeat(64),
+                content,
                 count,
                 64,
                 48,
@@ -237,7 +246,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         begin("readVideos", "", request.first());
         if (request.retryOf().isEmpty()) {
             return IntStream.range(request.first(), request.first() + request.count())
-                    .mapToObj(i -> new PlacedVideo(i, video("v" + i)))
+                    .mapToObj(i -> new PlacedVideo(i, new VideoSource("v" + i, folder + "v" + i, Optional.empty())))
                     .toList();
         }
         return outcomes(request.retryOf().get()).stream()

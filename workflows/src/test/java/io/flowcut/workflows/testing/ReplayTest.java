@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Workflows that are under way must go on after an upgrade: recorded histories replay on today's code. Until the first
- * release, {@link HistoryRecorder} records them anew where a change makes one fail.
+ * Workflows that are under way must go on after an upgrade: recorded histories replay on today's code. Those in a folder
+ * that is named by a release were recorded by that release, and are never recorded again.
  */
 class ReplayTest {
     @ParameterizedTest
@@ -37,7 +37,12 @@ class ReplayTest {
         "dataset-paused, dataset-paused",
         "dataset-hands-over, dataset",
         "dataset-carried-video, dataset",
-        "label-videos, labels"
+        "label-videos, labels",
+        "a956d5a/dataset-adopts, dataset",
+        "a956d5a/video-cancelled-with-attributes, video",
+        "a956d5a/video-predicted-preempted, video",
+        "a956d5a/video-preempted, video",
+        "a956d5a/video-sam, video"
     })
     void recordedHistoriesReplay(String name, String workflowId) throws IOException {
         WorkflowExecutionHistory history = WorkflowExecutionHistory.fromJson(read(name), workflowId);

@@ -13,6 +13,7 @@ import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.training.RoundResult;
@@ -59,9 +60,12 @@ final class TrainingEvents {
         state = training.resumeFrom().orElseThrow();
     }
 
-    /** Finds the run of this training again: other content under the same name is another run. */
+    /**
+     * Finds the run of this training again: other content under the same name is another run. The workflow's id would not do,
+     * for an application may use one id for many requests.
+     */
     String key() {
-        return workflow.id() + "-" + state.first().digest().substring(0, DIGEST_DIGITS);
+        return WorkflowIds.training(training) + "-" + state.first().digest().substring(0, DIGEST_DIGITS);
     }
 
     RunStarted started() {

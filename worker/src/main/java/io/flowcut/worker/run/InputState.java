@@ -1,0 +1,119 @@
+package io.flowcut.worker.run;
+
+import com.fasterxml.jackson.databind.MappingIterator;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.assembly.AssemblyRequest;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.video.VideoSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+
+/**
+ * What a job's id does not say: a digest of the state of its input files, and of the name that a model is registered under. The
+ * id names places, and other content may lie there by the time the job is submitted again. Files are looked at, not read.
+ */
+final class InputState {
+    /** Places that are looked at together; each may be a call to an object store. */
+    private static final int AT_A_TIME = 32;
+
+    private final Storage storage;
+    private final Sha256 digest = new Sha256();
+    private final List<CompletableFuture<String>> pending = new ArrayList<>();
+    private final ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME);
+
+    private InputState(Storage storage) {
+        this.storage = storage;
+    }
+
+    /** The digest for the request of a labelling, an assembly or a training. */
+    static String of(Object request, Storage storage) {
+        InputState state = new InputState(storage);
+        try {
+            state.addInputs(request);
+            state.collect();
+            return state.digest.hex();
+        } finally {
+            state.threads.shutdownNow();
+        }
+    }
+
+    private void addInputs(Object request) {
+        if (request instanceof DatasetRequest labelling) {
+            addVideos(labelling.manifest());
+        } else if (request instanceof AssemblyRequest assembly) {
+            for (String labels : assembly.labels()) {
+                add(Location.of(labels).resolve(OutputNames.ANNOTATIONS));
+                add(Location.of(labels).resolve(OutputNames.SEGMENTS));
+            }
+        } else if (request instanceof TrainingRequest training) {
+            digest.text(training.registerAs().orElse(""));
+            add(Location.of(training.dataset()).resolve("dataset.json"));
+        }
+    }
+
+    private void addVideos(ArtifactRef manifest) {
+        try (InputStream in = storage.artifacts().open(manifest);
+                MappingIterator<VideoSource> videos =
+                        Json.COMPACT.readerFor(VideoSource.class).readValues(in)) {
+            while (videos.hasNextValue()) {
+                add(Location.of(videos.nextValue().uri()));
+            }
+        } catch (IOException e) {
+            throw FlowCutException.storage(manifest.uri(), "the manifest cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private void add(Location place) {
+        pending.add(CompletableFuture.supplyAsync(() -> state(place), threads));
+        if (pending.size() == AT_A_TIME) {
+            collect();
+        }
+    }
+
+    private void collect() {
+        pending.forEach(state -> digest.text(state.join()));
+        pending.clear();
+    }
+
+    /** Of a file, or of the files that lie directly in a folder. */
+    private String state(Location place) {
+        List<FileSystem.Entry> files = new ArrayList<>();
+        try {
+            storage.files().stat(place).ifPresent(entry -> {
+                if (entry.folder()) {
+                    storage.files().list(place, files::add);
+                } else {
+                    files.add(entry);
+                }
+            });
+        } catch (FlowCutException e) {
+            // The workers report it, and one such video does not stop the others.
+            return "unreadable";
+        }
+        return files.stream()
+                .filter(file -> !file.folder() && !file.location().name().startsWith("."))
+                .map(InputState::state)
+                .sorted()
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** The stamp of a file on a disk differs from machine to machine; that of an object follows its content. */
+    private static String state(FileSystem.Entry file) {
+        Object version = file.location().path().isPresent() ? file.modified() : file.stamp();
+        return file.location().name() + " " + file.size() + " " + version;
+    }
+}
