@@ -38,6 +38,8 @@ import java.util.TreeSet;
  * README.md, its card. Segments are streamed; of each video one entry is held. Earlier files stay until all are written.
  */
 final class TrainingDataset {
+    private static final String DESCRIPTION = "dataset.json";
+
     private final ArtifactStore store;
 
     TrainingDataset(ArtifactStore store) {
@@ -116,6 +118,8 @@ final class TrainingDataset {
             writeSide(request.name(), train, segments, new DigestOutputStream(trainFile.stream(), digest), progress);
             writeSide(request.name(), val, segments, new DigestOutputStream(valFile.stream(), digest), progress);
             writeVideos(sides, new DigestOutputStream(list.stream(), digest));
+            // It goes first and comes last: what lies beside it belongs to it.
+            output.delete(DESCRIPTION);
             trainFile.commit();
             valFile.commit();
             list.commit();
@@ -181,8 +185,8 @@ final class TrainingDataset {
         sides.forEach(side -> statistics.put(side.name, side.statistics.values()));
         output.write("statistics.json", json(statistics));
         DatasetCard card = new DatasetCard(request, digest, statistics);
-        output.write("dataset.json", json(card.description()));
         output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));
+        output.write(DESCRIPTION, json(card.description()));
     }
 
     private byte[] json(Object value) {

@@ -3,11 +3,16 @@ package io.flowcut.activities.dataset;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What later steps need to know of a labelling run: the fields of its run.json that are read. Of every video one {@link
@@ -16,14 +21,18 @@ import java.util.List;
  * @param labelledBy how the labels were made
  */
 public record LabelRun(String labelledBy, Digests digests, Config config, List<SourceVideo> videos) {
+    private static final Logger LOG = LoggerFactory.getLogger(LabelRun.class);
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
             .build();
 
-    /** @param segments SHA-256 of segments.json */
-    public record Digests(String segments) {}
+    /**
+     * @param segments SHA-256 of segments.json
+     * @param dataset SHA-256 of both label files together
+     */
+    public record Digests(String segments, String dataset) {}
 
     public record Config(Matching matching) {}
 
@@ -43,6 +52,21 @@ public record LabelRun(String labelledBy, Digests digests, Config config, List<S
         private SourceVideo at(String place) {
             return new SourceVideo(videoId, place, digest, frames, width, height, shots);
         }
+    }
+
+    /** Like {@link #read}, with the videos where they were labelled; empty where the folder has no run.json of a labelling run. */
+    public static Optional<LabelRun> find(FileSystem files, Location folder) {
+        Location file = folder.resolve(OutputNames.SUMMARY);
+        return files.open(file).flatMap(opened -> {
+            try (InputStream in = opened) {
+                return Optional.of(MAPPER.readValue(in, LabelRun.class));
+            } catch (JsonProcessingException e) {
+                LOG.warn("{} is not that of flowcut label, and says nothing about earlier videos", file);
+                return Optional.empty();
+            } catch (IOException e) {
+                throw FlowCutException.storage(file.toString(), "cannot be read: " + e.getMessage(), e);
+            }
+        });
     }
 
     /**

@@ -3,13 +3,16 @@ package io.flowcut.activities.dataset;
 import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.OwnOutputs;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -78,6 +81,36 @@ public final class OutputFolder {
     /** Begins a file that stays invisible until it is committed. */
     public FileSystem.Draft stage(String path) {
         return files.create(resolve(path));
+    }
+
+    /** Deletes a file that may be there. */
+    public void delete(String path) {
+        files.delete(resolve(path));
+    }
+
+    /**
+     * Deletes run.json unless it describes some labels: it would tie their ids to the videos of an earlier run.
+     *
+     * @param digest of the labels that are about to be written
+     */
+    public void deleteSummaryOfOtherLabels(String digest) {
+        if (LabelRun.find(files, root)
+                .filter(run -> !run.digests().dataset().equals(digest))
+                .isPresent()) {
+            delete(OutputNames.SUMMARY);
+        }
+    }
+
+    /** Deletes the files below a folder, but for those of some names. */
+    public void keepOnly(String folder, Set<String> names) {
+        Location place = resolve(folder);
+        List<Location> others = new ArrayList<>();
+        files.walk(place, file -> {
+            if (!names.contains(file.location().in(place))) {
+                others.add(file.location());
+            }
+        });
+        files.delete(others);
     }
 
     /**

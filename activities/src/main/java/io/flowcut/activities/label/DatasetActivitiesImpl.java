@@ -3,15 +3,29 @@ package io.flowcut.activities.label;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.step.ActivityBoundary;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.video.KnownVideos;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
+import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
+import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** The steps of a dataset as Temporal activities. */
 public final class DatasetActivitiesImpl implements DatasetActivities {
@@ -53,18 +67,55 @@ public final class DatasetActivitiesImpl implements DatasetActivities {
     @Override
     public void exportMasks(ExportRequest request) {
         ActivityBoundary.call(progress -> {
-            VideoResult video = new CheckedTracks(outputs, request.output())
-                    .apply(request.video(), request.config().matching(), store);
+            VideoResult video = CheckedTracks.applyQuickly(
+                    outputs, request.output(), request.video(), request.config().matching(), store);
             return export.process(video, new OutputFolder(outputs, request.output()), progress);
         });
     }
 
     @Override
     public DatasetResult assemble(AssembleRequest request) {
-        return ActivityBoundary.call(progress -> assembly.process(
-                request,
-                new OutputFolder(outputs, request.output()),
-                new CheckedTracks(outputs, request.output()),
-                progress));
+        return ActivityBoundary.call(progress -> {
+            OutputFolder output = new OutputFolder(outputs, request.output());
+            CheckedTracks checked = new CheckedTracks(outputs, request.output());
+            DatasetResult result = assembly.process(request, output, checked, progress);
+            completeMasks(request, result, output, checked, progress);
+            return result;
+        });
+    }
+
+    /**
+     * Makes the masks agree with annotations.json. They were written video by video, maybe days ago: since then files may have been lost, or
+     * tracks corrected. A job that writes straight to its folder also finds those of the run before.
+     */
+    private void completeMasks(
+            AssembleRequest request,
+            DatasetResult result,
+            OutputFolder output,
+            CheckedTracks checked,
+            StepProgress progress) {
+        Location folder = Location.of(request.output());
+        WrittenMasks written = new WrittenMasks(outputs, folder);
+        Set<String> others = new HashSet<>(written.videos());
+        for (VideoResult video : outcomes.labelled(result.outcomes())) {
+            VideoInfo info = video.info();
+            others.remove(info.source().videoId());
+            boolean whole = written.count(info) == info.frames();
+            if (!whole || (checked.has(info) && !checked.wereFoundQuickly(info, written.oldest(info)))) {
+                export.process(video, output, progress);
+            }
+            if (!whole) {
+                export.deleteOthers(info, output);
+            }
+        }
+        if (!others.isEmpty()) {
+            // The folder may hold masks of the user's own.
+            Location published = Location.of(RunManifest.published(request.output()));
+            others.retainAll(KnownVideos.read(outputs, published)
+                    .orElseGet(KnownVideos::new)
+                    .ids());
+            others.forEach(
+                    id -> outputs.deleteAll(folder.resolve(OutputNames.MASKS).resolve(id)));
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.dataset.export.YouTubeVisWriter;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.matching.Segment;
@@ -33,7 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
@@ -90,11 +91,14 @@ public final class DatasetAssembly {
         Iterable<VideoResult> videos = outcomes.labelled(corrected);
         AtomicInteger videosPassed = new AtomicInteger();
         Runnable passed = () -> progress.finished(videosPassed.incrementAndGet());
+        checked.write();
+        checked.unapplied().forEach(totals::warnFirst);
         output.tidy("");
         MessageDigest digest = Sha256.begin();
+        String labels;
         try (FileSystem.Draft annotations = output.stage(OutputNames.ANNOTATIONS);
                 FileSystem.Draft segments = output.stage(OutputNames.SEGMENTS)) {
-            List<VisFile.Category> classes = new ArrayList<>(List.of(VisFile.FOREGROUND));
+            List<VisFile.Category> classes = new ArrayList<>();
             checked.classes().forEach(name -> classes.add(new VisFile.Category(classes.size() + 1, name)));
             String name = request.name();
             writeAnnotations(
@@ -107,13 +111,14 @@ public final class DatasetAssembly {
                     videos,
                     passed,
                     writer(segments, digest, "FlowCut segments of " + name, labelledBy, List.of(VisFile.FOREGROUND)));
-            annotations.commit();
+            labels = Sha256.finish(digest);
+            output.deleteSummaryOfOtherLabels(labels);
             segments.commit();
+            annotations.commit();
         } catch (IOException e) {
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + e.getMessage(), e);
         }
         // What was found comes first: flowcut import starts from there.
-        String labels = Sha256.finish(digest);
         RunManifest.of(request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
                 .write(store);
         return totals.result(corrected, labels);
@@ -139,6 +144,7 @@ public final class DatasetAssembly {
             throws IOException {
         Map<String, Integer> ids =
                 classes.stream().collect(Collectors.toMap(VisFile.Category::name, VisFile.Category::id));
+        int unnamed = Objects.requireNonNull(ids.get(Corrections.OBJECT));
         // Of long videos alone; there may be millions of others.
         Map<String, List<FrameRange>> parts = new HashMap<>();
         try (writer) {
@@ -164,7 +170,7 @@ public final class DatasetAssembly {
                         video.info().source().videoId(),
                         List.of(new FrameRange(0, video.info().frames())));
                 Map<Integer, Integer> classOf = new HashMap<>();
-                checked.of(video.info().source().videoId())
+                checked.of(video.info())
                         .tracks()
                         .forEach(track -> classOf.put(track.track().id(), ids.get(track.category())));
                 try (JsonLines.Reader<Track> tracks = JsonLines.open(store, video.tracks(), Track.class)) {
@@ -176,7 +182,8 @@ public final class DatasetAssembly {
                                 number + part + 1,
                                 range.size(),
                                 VideoParts.within(range, track),
-                                Optional.ofNullable(classOf.get(track.id())));
+                                classOf.getOrDefault(track.id(), unnamed),
+                                classOf.containsKey(track.id()));
                     }
                 }
                 number += ranges.size();

@@ -19,6 +19,7 @@ final class DatasetTotals {
     private final List<FailedVideo> failures = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
+    private int first;
     private int videos;
     private int failed;
     private int unlistedWarnings;
@@ -54,6 +55,15 @@ final class DatasetTotals {
         }
         if (video.trackCount() > MaskExport.MAX_ID) {
             warn(videoId + ": " + video.trackCount() + " tracks; masks/ shows the best " + MaskExport.MAX_ID);
+        }
+    }
+
+    /** A warning that no number of warnings about videos crowds out. */
+    void warnFirst(String warning) {
+        if (first < MAX_LISTED) {
+            warnings.add(first++, warning);
+        } else {
+            unlistedWarnings++;
         }
     }
 

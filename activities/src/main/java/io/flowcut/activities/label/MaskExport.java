@@ -10,8 +10,10 @@ import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The masks of a video as one palette PNG a frame, {@code masks/VIDEO/FRAME.png}: the index of a pixel is the id of
@@ -48,6 +50,13 @@ public final class MaskExport {
             progress.finished(frame + 1);
         }
         return frameNames.size();
+    }
+
+    /** Deletes what lies among the masks of a video and is none of them, such as the last frames of a longer video of its id. */
+    void deleteOthers(VideoInfo video, OutputFolder output) {
+        output.keepOnly(
+                OutputNames.MASKS + "/" + video.source().videoId(),
+                names.of(video).stream().map(name -> name + ".png").collect(Collectors.toSet()));
     }
 
     private LayeredMasks masks(VideoResult video, int frames) {

@@ -100,6 +100,12 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
         of(from).move(from, to);
     }
 
+    /** {@inheritDoc} Both lie on disks, or both in S3. */
+    @Override
+    public void replaceFolder(Location from, Location to) {
+        of(from).replaceFolder(from, to);
+    }
+
     @Override
     public void delete(Collection<Location> files) {
         files.stream().findFirst().ifPresent(first -> of(first).delete(files));

@@ -224,26 +224,30 @@ public final class DiskFiles implements FileSystem {
 
     @Override
     public void move(Location from, Location to) {
-        Path source = path(from).toAbsolutePath();
         Path target = path(to).toAbsolutePath();
         try {
             Files.createDirectories(target.getParent());
-            if (Files.isDirectory(target)) {
-                // No folder can be renamed to one that holds something.
-                Path old = target.resolveSibling(DRAFT + UUID.randomUUID());
-                rename(target, old);
-                if (Files.exists(source)) {
-                    rename(source, target);
-                }
-                deleteAll(Location.of(old));
-            } else if (Files.exists(source)) {
-                rename(source, target);
-            } else {
-                Files.deleteIfExists(target);
-            }
+            rename(path(from), target);
+        } catch (NoSuchFileException e) {
+            throw failure(from, e);
         } catch (IOException e) {
             throw failure(to, e);
         }
+    }
+
+    @Override
+    public void replaceFolder(Location from, Location to) {
+        if (!Files.exists(path(from))) {
+            return;
+        }
+        // No folder can be renamed to one that holds something. After a kill the old one goes with what is around the
+        // source.
+        Location old = from.parent().resolve(DRAFT + UUID.randomUUID());
+        if (Files.exists(path(to))) {
+            move(to, old);
+        }
+        move(from, to);
+        deleteAll(old);
     }
 
     @Override

@@ -38,6 +38,17 @@ public interface FileSystem {
     /** Opens a file, which is read on where a connection broke; empty when there is none. */
     Optional<InputStream> open(Location file);
 
+    /** The content of a small file; empty when there is none. */
+    default Optional<byte[]> read(Location file) {
+        return open(file).map(opened -> {
+            try (InputStream in = opened) {
+                return in.readAllBytes();
+            } catch (IOException e) {
+                throw DiskFiles.failure(file, e);
+            }
+        });
+    }
+
     /** Begins a file, in place of one that may be there. */
     Draft create(Location file);
 
@@ -73,11 +84,14 @@ public interface FileSystem {
         }
     }
 
-    /**
-     * Puts a file, or a folder with all that lies in it, in the place of another one of its kind; that one goes also where
-     * there is nothing to take its place.
-     */
+    /** Puts a file in the place of one that may be there. The source goes last, so a move that failed can be repeated. */
     void move(Location from, Location to);
+
+    /**
+     * Gives a folder the content of another one, and nothing else. A call that failed can be repeated: the source is either gone
+     * at once, and nothing changes without one, or it stays whole for its owner to delete.
+     */
+    void replaceFolder(Location from, Location to);
 
     /** Deletes files; those that are not there do not matter. */
     void delete(Collection<Location> files);

@@ -25,6 +25,10 @@ public final class OutputNames {
     public static final String LOCK = OWN + "/lock";
     /** What the store knows the run by that wrote the labels. */
     public static final String RUN = OWN + "/run.json";
+    /** The id of every video that was ever labelled into the folder. */
+    public static final String VIDEO_IDS = OWN + "/videos.jsonl";
+    /** There while an import changes the labels: what it needs to finish after a failure. */
+    public static final String IMPORT = OWN + "/import.json";
     /** What was exported to the folder, a name a line. */
     public static final String EXPORTS = OWN + "/exports";
     /** The id of the job whose workers write to the folder. */

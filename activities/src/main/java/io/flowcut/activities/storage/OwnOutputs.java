@@ -1,15 +1,12 @@
 package io.flowcut.activities.storage;
 
-import io.flowcut.workflows.error.FlowCutException;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Knows what this program wrote itself, so that outputs may lie among inputs. The outputs of a run are known by their names
@@ -53,18 +50,9 @@ public final class OwnOutputs {
     }
 
     private static Set<String> exports(FileSystem files, Location folder) {
-        Location list = folder.resolve(OutputNames.EXPORTS);
-        Optional<InputStream> opened = files.open(list);
-        if (opened.isEmpty()) {
-            return Set.of();
-        }
-        try (InputStream in = opened.get()) {
-            return new HashSet<>(new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList());
-        } catch (IOException e) {
-            throw FlowCutException.storage(list.toString(), "cannot be read: " + e.getMessage(), e);
-        }
+        return files.read(folder.resolve(OutputNames.EXPORTS)).stream()
+                .flatMap(list -> new String(list, StandardCharsets.UTF_8).lines())
+                .collect(Collectors.toSet());
     }
 
     /**

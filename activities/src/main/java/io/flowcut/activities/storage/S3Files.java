@@ -223,17 +223,20 @@ final class S3Files implements FileSystem {
         new S3Copy(connection, this).copy(from, to);
     }
 
-    /** {@inheritDoc} Nothing can be renamed in S3: of a folder, each file is replaced at once, the set of them is not. */
     @Override
     public void move(Location from, Location to) {
-        Optional<Entry> file = object(from);
-        if (file.isPresent()) {
-            copy(file.get(), to);
-            delete(from);
-            return;
-        }
+        copy(from, to);
+        delete(from);
+    }
+
+    /** {@inheritDoc} Nothing can be renamed in S3: each file is replaced at once, the set of them is not. */
+    @Override
+    public void replaceFolder(Location from, Location to) {
         List<Entry> sources = new ArrayList<>();
         walk(from, sources::add);
+        if (sources.isEmpty()) {
+            return;
+        }
         Set<Location> targets = new HashSet<>();
         sources.forEach(source -> targets.add(to.resolve(source.location().in(from))));
         Parallel.forEach(
@@ -246,10 +249,6 @@ final class S3Files implements FileSystem {
                 others.add(entry.location());
             }
         });
-        sources.forEach(source -> others.add(source.location()));
-        if (sources.isEmpty()) {
-            others.add(to);
-        }
         delete(others);
     }
 

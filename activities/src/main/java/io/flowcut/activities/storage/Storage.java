@@ -3,6 +3,7 @@ package io.flowcut.activities.storage;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class Storage implements AutoCloseable {
     private final StorageOptions options;
     private final StorageListener listener;
-    private final AnyFiles files;
+    private final AnyFiles connections;
+    private final FileSystem files;
     private final ArtifactStore artifacts;
     private @Nullable Scratch scratch;
 
@@ -27,9 +29,15 @@ public final class Storage implements AutoCloseable {
      * @throws FlowCutException of type Config when its URI is of no known kind, of type Storage when it cannot be used
      */
     public Storage(StorageOptions options, StorageListener listener) {
+        this(options, listener, UnaryOperator.identity());
+    }
+
+    /** @param around stands between callers and the files, as tests of failures do */
+    public Storage(StorageOptions options, StorageListener listener, UnaryOperator<FileSystem> around) {
         this.options = options;
         this.listener = listener;
-        files = new AnyFiles(options, listener);
+        connections = new AnyFiles(options, listener);
+        files = around.apply(connections);
         Location root;
         try {
             root = Location.of(options.uri());
@@ -41,18 +49,20 @@ public final class Storage implements AutoCloseable {
                     e);
         }
         try {
-            files.check(root);
+            connections.check(root);
         } catch (RuntimeException e) {
-            files.close();
+            connections.close();
             throw e;
         }
-        artifacts = new ArtifactStore(root.path().isPresent() ? new DiskFiles(true) : files, root, listener);
+        artifacts =
+                new ArtifactStore(root.path().isPresent() ? around.apply(new DiskFiles(true)) : files, root, listener);
     }
 
     private Storage(ArtifactStore artifacts, Path scratch) {
         options = new StorageOptions("", "", "", false, "", 0, scratch, 1L << 30);
         listener = StorageListener.NONE;
-        files = new AnyFiles(options, listener);
+        connections = new AnyFiles(options, listener);
+        files = connections;
         this.artifacts = artifacts;
     }
 
@@ -77,7 +87,7 @@ public final class Storage implements AutoCloseable {
      * @throws FlowCutException of type Storage that says why not
      */
     public void check(Location folder) {
-        files.check(folder);
+        connections.check(folder);
     }
 
     /** The folder for what can be made again. */
@@ -91,6 +101,6 @@ public final class Storage implements AutoCloseable {
     /** Closes connections. */
     @Override
     public void close() {
-        files.close();
+        connections.close();
     }
 }

@@ -34,8 +34,8 @@ final class FolderScan {
     private final BiConsumer<Location, String> found;
     private final Deque<String> above = new ArrayDeque<>();
     /**
-     * Videos whose names have unusual endings, and folders of unusual pictures: they come after all others, whose ids must not
-     * depend on them.
+     * Videos whose names have unusual endings, and folders of unusual pictures: they come after all others, whose numbers in
+     * annotations.json must not depend on them.
      */
     private final List<Runnable> later = new ArrayList<>();
 
@@ -64,11 +64,16 @@ final class FolderScan {
     /** The name that a video in this folder is called by; a folder called frames takes that of the folder above. */
     static String nameOf(Location folder) {
         List<String> names = folder.names();
+        return names.isEmpty() ? "video" : names.get(named(names));
+    }
+
+    /** Which of the names in the path of a video it is called by. */
+    static int named(List<String> names) {
         int named = names.size() - 1;
         while (named > 0 && isFrameFolder(names.get(named))) {
             named--;
         }
-        return named < 0 ? "video" : names.get(named);
+        return named;
     }
 
     private void visit(Location folder) {

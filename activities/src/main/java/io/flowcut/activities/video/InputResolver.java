@@ -4,17 +4,17 @@ import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Redaction;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.video.VideoIds.Found;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * Finds the videos that inputs name. An input is a folder of jpg/jpeg/png frames, a video file, a folder of such folders
- * and files, or a JSON-lines manifest. Ids come from file and folder names or from the manifest and are the same for the
- * same inputs in the same order.
+ * and files, or a JSON-lines manifest. Ids come from the manifest, or from {@link VideoIds}.
  */
 public final class InputResolver {
     private final Storage storage;
@@ -24,33 +24,37 @@ public final class InputResolver {
         this.storage = storage;
     }
 
-    /**
-     * All videos of some inputs, in order.
-     *
-     * @param inputs paths, {@code file:} URIs or {@code s3://bucket/key}
-     * @throws FlowCutException of type BadInput that names the input and what was looked for
-     */
+    /** Like {@link #resolve(List, KnownVideos, IntConsumer)} for a new output folder. */
     public List<VideoSource> resolve(List<String> inputs) {
-        List<VideoSource> sources = new ArrayList<>();
-        resolve(inputs, sources::add);
-        return List.copyOf(sources);
+        return resolve(inputs, new KnownVideos(), videos -> {});
     }
 
     /**
-     * Like {@link #resolve(List)}, but hands over each video as it is found: a manifest of any length is never held in
-     * memory, its ids are. When a later input is bad, the videos before it have been handed over already.
+     * All videos of some inputs, in order. A few hundred bytes of each are held in memory; lists of frames go to the store.
+     *
+     * @param inputs paths, {@code file:} URIs or {@code s3://bucket/key}
+     * @param known the ids that videos have in the output folder; the new ones are added
+     * @param progress is told how many videos were found so far
+     * @throws FlowCutException of type BadInput that names the input and what was looked for
      */
-    public void resolve(List<String> inputs, Consumer<VideoSource> sink) {
+    public List<VideoSource> resolve(List<String> inputs, KnownVideos known, IntConsumer progress) {
         if (inputs.isEmpty()) {
             throw FlowCutException.badInput("inputs", "none given; looked for " + InputKind.LOOKED_FOR);
         }
-        VideoIds ids = new VideoIds();
+        List<Found> found = new ArrayList<>();
+        ManifestReader manifests = new ManifestReader(storage);
         for (String input : inputs) {
-            resolveOne(input, ids, sink);
+            resolveOne(input, manifests, video -> {
+                found.add(video);
+                progress.accept(found.size());
+            });
         }
+        List<VideoSource> videos = VideoIds.assign(found, known);
+        videos.forEach(video -> known.put(video.videoId(), video.uri()));
+        return videos;
     }
 
-    private void resolveOne(String input, VideoIds ids, Consumer<VideoSource> sink) {
+    private void resolveOne(String input, ManifestReader manifests, Consumer<Found> sink) {
         String shown = Redaction.of(input.isBlank() ? "input" : input);
         Location place = Location.of(input, shown);
         FileSystem.Entry entry = storage.files()
@@ -58,25 +62,21 @@ public final class InputResolver {
                 .orElseThrow(() ->
                         FlowCutException.badInput(shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
         if (entry.folder()) {
-            new FolderScan(storage.files(), (video, name) -> sink.accept(source(ids.derive(name), video))).scan(place);
+            new FolderScan(storage.files(), (video, name) -> sink.accept(Found.at(video, name, place))).scan(place);
             return;
         }
         if (ManifestReader.isPlainList(place)) {
-            new ManifestReader(storage, ids).read(place, sink);
+            manifests.read(place, sink);
             return;
         }
         String name = place.name();
         switch (InputKind.of(storage.files(), place)) {
-            case VIDEO -> sink.accept(source(ids.derive(InputKind.stem(name)), place));
-            case MANIFEST -> new ManifestReader(storage, ids).read(place, sink);
+            case VIDEO -> sink.accept(Found.at(place, InputKind.stem(name), place));
+            case MANIFEST -> manifests.read(place, sink);
             case PICTURE ->
                 throw FlowCutException.badInput(shown, "a single picture; give the folder that holds the frames");
             case OTHER ->
                 throw FlowCutException.badInput(shown, "a file of unknown kind; looked for " + InputKind.LOOKED_FOR);
         }
-    }
-
-    private static VideoSource source(String id, Location place) {
-        return new VideoSource(id, place.uri(), Optional.empty());
     }
 }

@@ -8,10 +8,10 @@ import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Redaction;
 import io.flowcut.activities.storage.SpelledPath;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.video.VideoIds.Found;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.VideoSource;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,12 +37,11 @@ final class ManifestReader {
     private static final Pattern PLAIN_LIST = Pattern.compile("(?i).*\\.(txt|lst|list)");
 
     private final Storage storage;
-    private final VideoIds ids;
+    private final Set<String> chosenIds = new HashSet<>();
     private final ObjectMapper json = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    ManifestReader(Storage storage, VideoIds ids) {
+    ManifestReader(Storage storage) {
         this.storage = storage;
-        this.ids = ids;
     }
 
     /** Whether a file is called as people call lists of paths. */
@@ -55,7 +54,7 @@ final class ManifestReader {
      *
      * @throws FlowCutException of type BadInput that names the manifest and the line
      */
-    void read(Location manifest, Consumer<VideoSource> sink) {
+    void read(Location manifest, Consumer<Found> sink) {
         boolean empty = true;
         // This decoder reports what is not UTF-8; that of a reader by charset would replace it.
         try (InputStream in = storage.files()
@@ -88,7 +87,7 @@ final class ManifestReader {
     }
 
     /** A video that is called by its file or folder. */
-    private VideoSource plain(String where, Location manifest, String line) {
+    private Found plain(String where, Location manifest, String line) {
         String uri = uri(where, manifest, line);
         Location place = Location.of(uri);
         boolean folder = place.path().filter(Files::isDirectory).isPresent();
@@ -101,10 +100,10 @@ final class ManifestReader {
                             + " or a JSON object with video_id and uri");
         }
         String name = folder ? FolderScan.nameOf(place) : InputKind.stem(place.name());
-        return new VideoSource(ids.derive(name), uri, Optional.empty());
+        return Found.at(place, name, manifest.parent());
     }
 
-    private VideoSource parse(String where, Location manifest, String line) {
+    private Found parse(String where, Location manifest, String line) {
         JsonNode node = tree(where, line);
         String id = text(where, node, "video_id");
         if (!VideoIds.VALID.matcher(id).matches() || id.length() > VideoIds.MAX_LENGTH) {
@@ -113,11 +112,11 @@ final class ManifestReader {
                     "video_id \"" + shown(id) + "\" must be at most " + VideoIds.MAX_LENGTH
                             + " letters, digits, dots, dashes and underscores, and start with a letter or digit");
         }
-        if (!ids.claim(id)) {
+        if (!chosenIds.add(id)) {
             throw FlowCutException.badInput(where, "video_id \"" + id + "\" is used twice");
         }
         String uri = uri(where, manifest, text(where, node, "uri"));
-        return new VideoSource(id, uri, frames(where, node, Location.of(uri)));
+        return new Found(id, uri, 1, true, frames(where, node, Location.of(uri)));
     }
 
     private JsonNode tree(String where, String line) {

@@ -106,7 +106,8 @@ final class LabelOutput {
                 videos.add("{\"videoId\":\"" + id + "\",\"uri\":\"file:///videos/" + id + ".mp4\",\"digest\":\""
                         + digest + "\",\"frames\":20,\"width\":40,\"height\":20,\"steps\":[],\"shots\":[0]}"));
         return "{\"name\":\"x\",\"labelledBy\":\"motion\",\"digests\":{\"segments\":\"" + segmentsDigest
-                + "\"},\"videos\":[" + String.join(",", videos) + "],\"config\":{\"matching\":{\"maxGap\":" + maxGap
+                + "\",\"dataset\":\"\"},\"videos\":[" + String.join(",", videos)
+                + "],\"config\":{\"matching\":{\"maxGap\":" + maxGap
                 + ",\"minIou\":0.5}}}";
     }
 }

@@ -182,7 +182,7 @@ class DatasetStepsTest {
         assertThat(out.resolve("annotations.json")).hasContent(before);
         try (var files = Files.list(out)) {
             assertThat(files.map(file -> file.getFileName().toString()))
-                    .containsExactlyInAnyOrder("annotations.json", "segments.json");
+                    .containsExactlyInAnyOrder("masks", "annotations.json", "segments.json");
         }
     }
 

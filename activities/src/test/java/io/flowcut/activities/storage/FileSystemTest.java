@@ -129,7 +129,10 @@ class FileSystemTest {
         write(root.resolve("new/in/b.txt"), "new b");
         write(root.resolve("old/a.txt"), "old a");
         write(root.resolve("old/gone/c.txt"), "old c");
-        files.move(root.resolve("new"), root.resolve("old"));
+        // The second call is that of a retry.
+        files.replaceFolder(root.resolve("new"), root.resolve("old"));
+        files.replaceFolder(root.resolve("new"), root.resolve("old"));
+        files.deleteAll(root.resolve("new"));
         assertThat(names(root, found -> files.walk(root, found))).containsExactly("old/a.txt", "old/in/b.txt");
         assertThat(names(root, found -> files.list(root.resolve("old"), found)))
                 .containsExactly("old/a.txt", "old/in/");
@@ -138,10 +141,10 @@ class FileSystemTest {
         files.move(root.resolve("old/a.txt"), root.resolve("old/in/b.txt"));
         assertThat(read(root.resolve("old/in/b.txt"))).isEqualTo("new a");
         files.copy(root.resolve("old/in/b.txt"), root.resolve("copy.txt"));
-        files.move(root.resolve("nothing"), root.resolve("old"));
-        assertThat(names(root, found -> files.walk(root, found))).containsExactly("copy.txt");
-        files.move(root.resolve("nothing"), root.resolve("copy.txt"));
-        assertThat(files.stat(root.resolve("copy.txt"))).isEmpty();
+        files.replaceFolder(root.resolve("nothing"), root.resolve("old"));
+        assertThatThrownBy(() -> files.move(root.resolve("nothing"), root.resolve("copy.txt")))
+                .hasMessageContaining("missing");
+        assertThat(names(root, found -> files.walk(root, found))).containsExactlyInAnyOrder("copy.txt", "old/in/b.txt");
     }
 
     @ParameterizedTest

@@ -99,6 +99,11 @@ public final class MemoryStore extends ArtifactStore {
         }
 
         @Override
+        public void replaceFolder(Location from, Location to) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void delete(Collection<Location> files) {
             files.forEach(contents::remove);
         }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +46,8 @@ class InputResolverTest {
         file("set/clip2.avi");
         Files.createDirectory(root.resolve("set/empty"));
         file("set/readme.md");
-        assertThat(ids("set")).containsExactly("clip2", "clip2-2", "clip2-3", "clip10");
+        assertThat(ids("set")).hasSize(4).doesNotHaveDuplicates().endsWith("clip10");
+        assertThat(ids("set").subList(0, 3)).allMatch(id -> id.matches("set_clip2-[0-9a-f]{7}"));
         assertThat(resolve("set").stream().map(VideoSource::uri))
                 .containsExactly(uri("set/clip2"), uri("set/clip2.avi"), uri("set/clip2.mp4"), uri("set/clip10"));
         assertThat(resolve("set")).isEqualTo(resolve("set"));
@@ -70,7 +72,7 @@ class InputResolverTest {
         frames("b/clip/0.jpg", "a/clip/0.jpg");
         List<VideoSource> sources = resolver.resolve(List.of(
                 root.resolve("b/clip").toString(), root.resolve("a/clip").toString()));
-        assertThat(sources.stream().map(VideoSource::videoId)).containsExactly("clip", "clip-2");
+        assertThat(sources.stream().map(VideoSource::videoId)).containsExactly("b_clip", "a_clip");
     }
 
     @Test
@@ -79,7 +81,7 @@ class InputResolverTest {
         for (String id : ids("set")) {
             assertThat(id).matches(VideoIds.VALID);
         }
-        assertThat(ids("set")).contains("Cafe", "video", "video-2", "x").doesNotHaveDuplicates();
+        assertThat(ids("set")).hasSize(4).contains("Cafe", "x").doesNotHaveDuplicates();
     }
 
     @Test
@@ -205,7 +207,7 @@ class InputResolverTest {
             manifest(name, list);
             List<VideoSource> sources = resolve(name);
             assertThat(sources.stream().map(VideoSource::videoId))
-                    .containsExactly("a", "b", "a-2", "walk", "odd_name", "c", "own");
+                    .containsExactly("clips_a", "b", "abs_a", "walk", "odd_name", "c", "own");
             assertThat(sources.stream().map(VideoSource::uri))
                     .containsExactly(
                             uri("data/clips/a.mp4"),
@@ -247,7 +249,7 @@ class InputResolverTest {
     }
 
     @Test
-    void aManifestOfAHundredThousandLinesIsHandedOverLineByLine() throws IOException {
+    void aManifestOfAHundredThousandLinesKeepsItsOrder() throws IOException {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 100_000; i++) {
             lines.append("{\"video_id\": \"v")
@@ -257,12 +259,8 @@ class InputResolverTest {
                     .append("\"}\n");
         }
         manifest("m.manifest", lines.toString());
-        int[] seen = {0};
-        resolver.resolve(List.of(root.resolve("m.manifest").toString()), source -> {
-            assertThat(source.videoId()).isEqualTo("v" + seen[0]);
-            seen[0]++;
-        });
-        assertThat(seen[0]).isEqualTo(100_000);
+        assertThat(ids("m.manifest"))
+                .isEqualTo(IntStream.range(0, 100_000).mapToObj(i -> "v" + i).toList());
     }
 
     @Test

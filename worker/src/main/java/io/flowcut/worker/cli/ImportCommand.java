@@ -62,6 +62,14 @@ final class ImportCommand extends BaseCommand {
                                     ? "nothing was changed"
                                     : changes.corrected() + " tracks corrected, " + changes.added() + " added, "
                                             + changes.deleted() + " deleted"));
+            if (changes.outdated() > 0) {
+                terminal()
+                        .err()
+                        .println("flowcut: " + imported.video() + " was labelled again since the export: "
+                                + changes.outdated()
+                                + " untouched tracks of the file are left out, and none is deleted;"
+                                + " --approve takes them");
+            }
         }
         return ExitCode.DONE;
     }

@@ -91,6 +91,7 @@ final class ReviewCommand extends BaseCommand {
                         : Corrections.OBJECT)
                 .toList();
         String notes = String.join("\n", doubts.stream().map(Doubt::toString).toList()) + "\n";
-        new CvatExport(1, new PolygonLoss()).write(video, tracks, labels, notes, folder, file);
+        new CvatExport(1, new PolygonLoss())
+                .write(video, tracks, labels, List.of(Corrections.OBJECT, CvatImport.CHECK), notes, folder, file);
     }
 }

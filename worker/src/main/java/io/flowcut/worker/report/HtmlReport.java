@@ -51,14 +51,14 @@ public final class HtmlReport {
     private static final int HISTOGRAM_BINS = 20;
 
     private final Function<VideoInfo, FrameSource> opener;
-    private final Function<String, Corrections> checked;
+    private final Function<VideoInfo, Corrections> checked;
     private final ObjectMapper json;
 
     /**
      * @param opener opens the frames of a video
-     * @param checked says what people corrected in the video of an id
+     * @param checked says what people corrected in a video
      */
-    public HtmlReport(Function<VideoInfo, FrameSource> opener, Function<String, Corrections> checked) {
+    public HtmlReport(Function<VideoInfo, FrameSource> opener, Function<VideoInfo, Corrections> checked) {
         this.opener = opener;
         this.checked = checked;
         JsonFactory factory = new JsonFactory();
@@ -132,7 +132,7 @@ public final class HtmlReport {
             tracks.tracks().forEach(track -> track.masks().forEach(mask -> count(histogram, mask.score())));
             if (number < shown) {
                 try (FrameSource frames = opener.apply(video.info())) {
-                    Corrections corrections = checked.apply(tracks.videoId());
+                    Corrections corrections = checked.apply(video.info());
                     new VideoSection(out, video, tracks, corrections, frames, pictures).write();
                     if (number % ((shown + SHEET - 1) / SHEET) == 0) {
                         addTo(sheet, tracks, frames, Math.max(1, SHEET / shown));

@@ -21,6 +21,8 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.activity.Activity;
 import io.temporal.activity.ActivityExecutionContext;
@@ -76,7 +78,7 @@ final class RequestActivitiesImpl implements RequestActivities {
     @Override
     public LabelResult publishLabels(StagedLabels staged) {
         return ActivityBoundary.call(progress -> {
-            LabelJob.Labelled published = labels.publish(staged, progress.attempt() > 1);
+            LabelJob.Labelled published = labels.publish(staged);
             RunSummary summary = published.summary();
             List<String> warnings = new ArrayList<>(summary.warnings());
             new RunTracking(environment).record(published.local(), summary).ifPresent(warnings::add);

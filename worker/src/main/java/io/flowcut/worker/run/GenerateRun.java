@@ -64,7 +64,7 @@ public final class GenerateRun {
             List<VideoResult> videos =
                     new GeneratedVideos(frames, storage, config.pipeline().matching()).write(clips, finished);
             DatasetResult result = assemble(name, config.pipeline(), videos, storage, staging.uri());
-            staging.publish();
+            staging.publish(result, storage.artifacts());
             SummaryBuilder summaries = new SummaryBuilder(name, config, TRUTH, staging);
             RunSummary summary = summaries.build(result, videos, started, Instant.now());
             new StoredLabels(storage).record(folder, staging, result);

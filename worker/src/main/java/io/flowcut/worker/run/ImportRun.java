@@ -3,16 +3,17 @@ package io.flowcut.worker.run;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.dataset.correction.CvatImport;
 import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.MaskExport;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
@@ -27,18 +28,18 @@ import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Takes tracks that people corrected into an output folder, and writes its labels anew. */
@@ -62,21 +63,36 @@ public final class ImportRun {
     public record Report(List<Imported> videos, List<String> left) {}
 
     /**
-     * Takes a file in. Nothing is written when it is refused, or when nothing was changed in it.
+     * Takes a file in. Nothing is written when it is refused, or when nothing was changed in it. An import that failed half way is finished.
      *
      * @param wanted id of the video that it belongs to; empty: the only one, or those that the file names or shows
      */
     public Report run(CvatImport file, Optional<String> wanted) {
-        Location root = Location.of(out);
-        if (root.path().isPresent() && !Files.isRegularFile(root.path().get().resolve(OutputNames.SUMMARY))) {
+        Optional<Path> root = Location.of(out).path();
+        if (root.isPresent()
+                && Stream.of(OutputNames.SUMMARY, OutputNames.IMPORT)
+                        .noneMatch(name -> Files.isRegularFile(root.get().resolve(name)))) {
             throw badInput(out, "no run.json there; expected the output folder of flowcut label");
         }
+        try (Storage storage = new Storage(config.storage().options(Job.defaultStore(out)))) {
+            return run(file, wanted, storage);
+        }
+    }
+
+    Report run(CvatImport file, Optional<String> wanted, Storage storage) {
         try (RunFolder folder = RunFolder.open(out, config.storage());
-                Storage storage = new Storage(config.storage().options(Job.defaultStore(out)));
                 RunFolder.Staging staging = folder.stage(storage)) {
             return new Open(folder, storage, staging).run(file, wanted);
         }
     }
+
+    /**
+     * What an import starts from. It is in the folder while the labels change, for run.json is not.
+     *
+     * @param summary run.json
+     * @param found how the videos ended, before any correction
+     */
+    private record Start(JsonNode summary, ArtifactRef found) {}
 
     /** What is open while a file is taken in. */
     private final class Open {
@@ -84,65 +100,93 @@ public final class ImportRun {
         private final Storage storage;
         private final RunFolder.Staging staging;
         private final ArtifactStore store;
+        private final Location journal;
+        private final boolean unfinished;
         private final JsonNode earlier;
+        private final ArtifactRef found;
 
         Open(RunFolder folder, Storage storage, RunFolder.Staging staging) {
             this.folder = folder;
             this.storage = storage;
             this.staging = staging;
             store = storage.artifacts();
-            earlier = summary();
+            journal = Location.of(folder.uri()).resolve(OutputNames.IMPORT);
+            Optional<Start> left = read(journal, Start.class);
+            unfinished = left.isPresent();
+            Start start = left.orElseGet(this::start);
+            earlier = start.summary();
+            found = start.found();
         }
 
-        private JsonNode summary() {
+        private Start start() {
             Location file = Location.of(folder.uri()).resolve(OutputNames.SUMMARY);
-            try (InputStream in =
-                    storage.files().open(file).orElseThrow(() -> badInput(file.toString(), "no such file"))) {
-                return new JsonMapper().readTree(in);
-            } catch (IOException e) {
-                throw badInput(file.toString(), "not that of flowcut label: " + e.getMessage());
-            }
+            JsonNode summary = read(file, JsonNode.class).orElseThrow(() -> badInput(file.toString(), "no such file"));
+            return new Start(
+                    summary,
+                    new StoredLabels(storage)
+                            .find(folder.uri(), summary)
+                            .orElseThrow(() -> badInput(
+                                    out,
+                                    "the artifacts of its labels are not there; run flowcut label again, or name their store with"
+                                            + " --set storage.uri=...")));
+        }
+
+        private <T> Optional<T> read(Location file, Class<T> type) {
+            return storage.files().read(file).map(content -> {
+                try {
+                    return Json.COMPACT.readValue(content, type);
+                } catch (IOException e) {
+                    throw badInput(file.toString(), "not that of flowcut label: " + e.getMessage());
+                }
+            });
         }
 
         Report run(CvatImport file, Optional<String> wanted) {
-            ArtifactRef found = new StoredLabels(storage)
-                    .find(folder.uri(), earlier)
-                    .orElseThrow(() -> badInput(
-                            out,
-                            "the artifacts of its labels are not there; run flowcut label again, or name their store with"
-                                    + " --set storage.uri=..."));
             FlowCutConfig settings = settings();
             CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri());
             Map<String, VideoResult> videos = new TreeMap<>();
             new Outcomes(store)
                     .labelled(found)
                     .forEach(video -> videos.put(video.info().source().videoId(), video));
-            Function<String, VideoTracks> tracks = id -> VideoTracks.read(
-                    store,
-                    checked.apply(
-                            Objects.requireNonNull(videos.get(id)),
-                            settings.pipeline().matching(),
-                            store));
-            TaskVideos taskVideos = new TaskVideos(file, out, videos, tracks);
+            TaskVideos taskVideos = new TaskVideos(file, out, videos, (task, video) -> {
+                Corrections corrections = checked.of(video.info());
+                return file.evidence(task, merged(video, corrections), corrections);
+            });
             List<Imported> imported = new ArrayList<>();
-            Map<String, VideoResult> corrected = new TreeMap<>();
+            Set<String> corrected = new HashSet<>();
+            boolean classes = !file.classes().isEmpty() && checked.putClasses(file.classes());
             taskVideos.find(wanted).forEach(one -> {
-                String id = one.video();
-                CvatImport.Result changes =
-                        file.compare(one.task(), tracks.apply(id), checked.of(id), wanted.isPresent() || one.named());
-                imported.add(new Imported(id, changes));
+                VideoResult video = Objects.requireNonNull(videos.get(one.video()));
+                Corrections before = checked.of(video.info());
+                CvatImport.Result changes = file.compare(one.task(), merged(video, before), before, wanted.isPresent());
+                imported.add(new Imported(one.video(), changes));
                 changes.corrections().ifPresent(corrections -> {
-                    checked.put(id, corrections);
-                    corrected.put(id, Objects.requireNonNull(videos.get(id)));
+                    checked.put(video.info(), corrections);
+                    corrected.add(video.info().digest());
                 });
             });
-            if (!corrected.isEmpty()) {
-                write(found, corrected, checked, settings);
+            if (!corrected.isEmpty() || classes || unfinished) {
+                List<VideoResult> changed = videos.values().stream()
+                        .filter(video -> unfinished
+                                ? checked.has(video.info())
+                                : corrected.contains(video.info().digest()))
+                        .toList();
+                write(changed, checked, settings);
             }
             return new Report(
                     imported,
                     Stream.concat(file.unread().stream(), taskVideos.left().stream())
                             .toList());
+        }
+
+        private VideoTracks merged(VideoResult video, Corrections corrections) {
+            VideoTracks tracks = VideoTracks.read(store, video);
+            return new VideoTracks(
+                    tracks.videoId(),
+                    tracks.frames(),
+                    tracks.width(),
+                    tracks.height(),
+                    corrections.merge(tracks.tracks()));
         }
 
         /** The settings that the labels were made with. */
@@ -158,21 +202,19 @@ public final class ImportRun {
             }
         }
 
-        private void write(
-                ArtifactRef found, Map<String, VideoResult> corrected, CheckedTracks checked, FlowCutConfig settings) {
+        private void write(List<VideoResult> corrected, CheckedTracks checked, FlowCutConfig settings) {
             // The report shows the frames: without them nothing is changed.
             new Outcomes(store)
                     .labelled(found)
                     .forEach(video -> VideoIndex.open(video.info(), storage).close());
+            storage.files()
+                    .write(journal, file -> file.write(Json.COMPACT.writeValueAsBytes(new Start(earlier, found))));
             String name = earlier.path("name").asText();
             String labelledBy = earlier.path("labelledBy").asText();
             FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
             OutputFolder output = new OutputFolder(storage.files(), staging.uri());
-            corrected
-                    .values()
-                    .forEach(video -> new MaskExport(store, names)
-                            .process(
-                                    checked.apply(video, settings.pipeline().matching(), store), output, frames -> {}));
+            corrected.forEach(video -> new MaskExport(store, names)
+                    .process(checked.apply(video, settings.pipeline().matching(), store), output, frames -> {}));
             DatasetResult result = new DatasetAssembly(store, names)
                     .process(
                             new AssembleRequest(name, found, settings.pipeline(), staging.uri()),
@@ -180,11 +222,13 @@ public final class ImportRun {
                             output,
                             checked,
                             videos -> {});
-            checked.write();
-            staging.publish(Stream.concat(
-                            corrected.keySet().stream().map(id -> OutputNames.MASKS + "/" + id),
-                            Stream.of(OutputNames.SEGMENTS, OutputNames.ANNOTATIONS))
-                    .toList());
+            staging.publish(
+                    corrected.stream()
+                            .map(video -> OutputNames.MASKS + "/"
+                                    + video.info().source().videoId())
+                            .toList(),
+                    result,
+                    store);
             Instant started = Instant.parse(earlier.path("startedAt").asText());
             Duration taken =
                     Duration.ofMillis(Math.round(1000 * earlier.path("seconds").asDouble()));
@@ -196,6 +240,7 @@ public final class ImportRun {
                     result,
                     started,
                     started.plus(taken));
+            storage.files().delete(journal);
         }
     }
 }

@@ -5,8 +5,6 @@ import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 
@@ -71,10 +69,6 @@ public record JobOutput(Location place) {
     }
 
     private static String owner(FileSystem files, Location marker) {
-        try (InputStream in = files.open(marker).orElseGet(InputStream::nullInputStream)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
-        } catch (IOException e) {
-            throw FlowCutException.storage(marker.toString(), "cannot be read: " + e.getMessage(), e);
-        }
+        return new String(files.read(marker).orElse(new byte[0]), StandardCharsets.UTF_8).strip();
     }
 }

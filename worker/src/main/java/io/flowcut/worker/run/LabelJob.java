@@ -7,15 +7,16 @@ import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.storage.ArtifactSink;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.InputResolver;
+import io.flowcut.activities.video.KnownVideos;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.worker.report.HtmlReport;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.worker.service.ServiceSetup;
-import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -31,7 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
@@ -61,7 +62,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         PipelineConfig config = job.config().pipeline();
         steps.check(config);
         DatasetRequest request =
-                request(job.storage(), config, job.folder().uri(), job.searchAttributes(), found -> {});
+                request(job.storage(), config, job.folder().uri(), job.searchAttributes(), found -> {}, allowed -> {});
         if (job.service().durable()) {
             // The job goes on without this process: it gets a staging folder that stays, named by what is asked.
             String id = WorkflowIds.dataset(request);
@@ -87,24 +88,33 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
     }
 
     /**
-     * Resolves the inputs into a manifest in the store, without holding all of them in memory, and says what is asked.
+     * Resolves the inputs into a manifest in the store, and says what is asked. The output folder remembers the ids of the videos.
      *
      * @param output URI of the folder that the workers write to
      * @param attributes whether the service knows our search attributes
      * @param progress is told how many videos were found so far
+     * @param check throws where the request may not write to the folder
      */
     DatasetRequest request(
-            Storage storage, PipelineConfig config, String output, boolean attributes, IntConsumer progress) {
-        ArtifactStore store = storage.artifacts();
-        AtomicInteger videos = new AtomicInteger();
-        try (ArtifactSink sink = store.create("application/jsonl")) {
-            new InputResolver(storage).resolve(inputs, video -> {
-                sink.write(line(video));
-                progress.accept(videos.incrementAndGet());
-            });
-            ArtifactRef manifest = sink.commit();
-            return new DatasetRequest(name, manifest, videos.get(), config, output, attributes, Optional.empty());
+            Storage storage,
+            PipelineConfig config,
+            String output,
+            boolean attributes,
+            IntConsumer progress,
+            Consumer<DatasetRequest> check) {
+        Location folder = Location.of(RunManifest.published(output));
+        KnownVideos known =
+                KnownVideos.read(storage.files(), folder).orElseGet(() -> new StoredLabels(storage).videos(folder));
+        List<VideoSource> videos = new InputResolver(storage).resolve(inputs, known, progress);
+        DatasetRequest request;
+        try (ArtifactSink sink = storage.artifacts().create("application/jsonl")) {
+            videos.forEach(video -> sink.write(line(video)));
+            request = new DatasetRequest(
+                    name, sink.commit(), videos.size(), config, output, attributes, Optional.empty());
         }
+        check.accept(request);
+        known.write(storage.files(), folder);
+        return request;
     }
 
     private static byte[] line(VideoSource video) {
@@ -134,11 +144,12 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
             boolean again,
             boolean replace) {
         boolean attributes = new ServiceSetup(client).searchAttributesRegistered();
-        DatasetRequest request = request(storage, config, output.uri(), attributes, found -> {});
+        DatasetRequest request = request(storage, config, output.uri(), attributes, found -> {}, asked -> {
+            if (!replace) {
+                check(output, storage, asked);
+            }
+        });
         Job.Submission<DatasetResult> submission = submission(request);
-        if (!replace) {
-            check(output, storage, request);
-        }
         // A job that is done has to run again where another one has written over its labels.
         boolean anew = again || (replace && !output.isOf(storage.files(), submission.id()));
         output.claim(storage.files(), submission.id());
@@ -167,7 +178,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
 
     @Override
     public Labelled finish(Job.Opened job, DatasetResult result) {
-        job.staging().publish();
+        job.staging().publish(result, job.storage().artifacts());
         return summarise(job, name, result, Instant.now());
     }
 

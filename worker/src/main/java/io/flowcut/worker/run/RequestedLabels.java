@@ -40,11 +40,12 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
         LabelJob job = new LabelJob(asked.inputs(), asked.name().orElseGet(output::name));
         String staging =
                 output.place().resolve(OutputNames.STAGING).resolve(run).uri();
-        DatasetRequest request = job.request(storage, pipeline, staging, attributes, progress);
+        DatasetRequest request = job.request(storage, pipeline, staging, attributes, progress, found -> {
+            if (!asked.replace()) {
+                LabelJob.check(output, storage, asGiven(asked, found, output));
+            }
+        });
         DatasetRequest given = asGiven(asked, request, output);
-        if (!asked.replace()) {
-            LabelJob.check(output, storage, given);
-        }
         return new OpenedLabels(request, output.uri(), WorkflowIds.dataset(given), started.toEpochMilli());
     }
 
@@ -61,23 +62,15 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
                 Optional.empty());
     }
 
-    /**
-     * Brings finished labels to their place, and writes run.json and the report.
-     *
-     * @param again whether an earlier attempt was broken off
-     */
-    public LabelJob.Labelled publish(StagedLabels labels, boolean again) {
+    /** Brings finished labels to their place, and writes run.json and the report; after a failure at any point it can be called again. */
+    public LabelJob.Labelled publish(StagedLabels labels) {
         DatasetRequest request = labels.opened().request();
         try (RunFolder folder = RunFolder.open(labels.opened().output(), config.storage());
                 RunFolder.Staging staging = folder.stage(storage)) {
             staging.keep(Location.of(request.output()).name());
             JobOutput.of(labels.opened().output())
                     .claim(storage.files(), labels.opened().job());
-            if (again) {
-                staging.publishRest();
-            } else {
-                staging.publish();
-            }
+            staging.publish(labels.result(), storage.artifacts());
             SummaryBuilder summaries = new SummaryBuilder(
                     request.name(),
                     config.with(request.config()),

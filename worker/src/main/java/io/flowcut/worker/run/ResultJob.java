@@ -61,10 +61,12 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
             DatasetResult result) {
         try (RunFolder folder = RunFolder.open(wanted.place().toString(), config.storage());
                 RunFolder.Staging staging = folder.stage(storage)) {
-            source.ifPresent(labels -> {
-                staging.copyFrom(labels.uri());
-                staging.publish();
-            });
+            source.ifPresentOrElse(
+                    labels -> {
+                        staging.copyFrom(labels.uri());
+                        staging.publish(result, storage.artifacts());
+                    },
+                    () -> staging.verify(result, storage.artifacts()));
             Job.Opened job = new Job.Opened(
                     config.with(request.config()), service, storage, folder, staging, execution.getStartTime());
             return LabelJob.summarise(job, request.name(), result, execution.getCloseTime());

@@ -1,5 +1,8 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.dataset.Outcomes;
+import io.flowcut.activities.label.WrittenMasks;
+import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Content;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
@@ -7,7 +10,10 @@ import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoResult;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -170,34 +176,71 @@ final class RunFolder implements AutoCloseable {
             }
         }
 
-        /** Moves the finished outputs to their place; what an earlier run wrote is replaced. */
-        void publish() {
-            publish(OUTPUTS);
+        /**
+         * Moves the finished outputs to their place; what an earlier run wrote is replaced. After a failure at any point it can be called again.
+         *
+         * @throws FlowCutException of type Storage unless the published files are those of the result
+         */
+        void publish(DatasetResult result, ArtifactStore store) {
+            publish(List.of(OutputNames.MASKS), result, store);
+            // What an unfinished import would go on from is replaced.
+            files.delete(root.resolve(OutputNames.IMPORT));
         }
 
-        /** The same after an attempt that was broken off: what is not staged any more is at its place. */
-        void publishRest() {
-            publish(OUTPUTS.stream()
-                    .filter(output -> files.stat(place.resolve(output)).isPresent())
-                    .toList());
-        }
-
-        /** Moves some outputs to their place. */
-        void publish(List<String> outputs) {
-            files.delete(root.resolve(SUMMARY));
-            outputs.forEach(output -> files.move(place.resolve(output), root.resolve(output)));
+        /** The same where only some folders of masks are staged. */
+        void publish(List<String> masks, DatasetResult result, ArtifactStore store) {
+            // annotations.json leaves the staging folder last, and nothing else there is deleted before: without it,
+            // all is at its place.
+            if (isStaged(OutputNames.ANNOTATIONS)) {
+                files.delete(root.resolve(SUMMARY));
+                masks.forEach(folder -> files.replaceFolder(place.resolve(folder), root.resolve(folder)));
+                for (String file : List.of(OutputNames.SEGMENTS, OutputNames.ANNOTATIONS)) {
+                    if (isStaged(file)) {
+                        files.move(place.resolve(file), root.resolve(file));
+                    }
+                }
+            }
+            verify(result, store);
             kept = false;
         }
 
-        /** SHA-256 of a published file. */
-        String digest(String file) {
-            Location published = root.resolve(file);
-            try (InputStream in = files.open(published)
-                    .orElseThrow(() -> FlowCutException.storage(published.toString(), "missing", null))) {
-                return new Sha256().stream(in).hex();
-            } catch (IOException e) {
-                throw FlowCutException.storage(published.toString(), "cannot be read: " + e.getMessage(), e);
+        private boolean isStaged(String file) {
+            return files.stat(place.resolve(file)).isPresent();
+        }
+
+        /** Makes sure that the published files are those of a result. */
+        void verify(DatasetResult result, ArtifactStore store) {
+            if (!digest(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS).equals(result.digest())) {
+                throw FlowCutException.storage(
+                        root.toString(),
+                        "annotations.json and segments.json are not those of this run; label again",
+                        null);
             }
+            WrittenMasks written = new WrittenMasks(files, root);
+            for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {
+                VideoInfo info = video.info();
+                if (written.count(info) != info.frames()) {
+                    throw FlowCutException.storage(
+                            name(OutputNames.MASKS + "/" + info.source().videoId()),
+                            "holds " + written.count(info) + " masks for " + info.frames() + " frames; label again",
+                            null);
+                }
+            }
+        }
+
+        /** SHA-256 of published files, one after the other. */
+        String digest(String... names) {
+            Sha256 digest = new Sha256();
+            for (String file : names) {
+                Location published = root.resolve(file);
+                try (InputStream in = files.open(published)
+                        .orElseThrow(() -> FlowCutException.storage(published.toString(), "missing", null))) {
+                    digest.stream(in);
+                } catch (IOException e) {
+                    throw FlowCutException.storage(published.toString(), "cannot be read: " + e.getMessage(), e);
+                }
+            }
+            return digest.hex();
         }
 
         /** Publishes a file that lies in {@link #local()}. */

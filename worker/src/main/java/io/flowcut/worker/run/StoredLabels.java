@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.StoredPages;
@@ -9,6 +10,7 @@ import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.video.KnownVideos;
 import io.flowcut.activities.video.MovedVideos;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
@@ -18,8 +20,6 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -56,6 +56,21 @@ final class StoredLabels {
                 .map(run -> present(run.references().get(0), new MovedVideos(storage.files(), Location.of(folder))));
     }
 
+    /** The ids that the last run into a folder gave, for a folder that remembers none; a submitted job may have left no run.json. */
+    KnownVideos videos(Location folder) {
+        KnownVideos known = new KnownVideos();
+        LabelRun.find(storage.files(), folder)
+                .ifPresentOrElse(
+                        run -> run.videos().forEach(video -> known.put(video.videoId(), video.uri())),
+                        () -> RunManifest.find(store, folder.uri())
+                                .ifPresent(run -> new Outcomes(store)
+                                        .labelled(run.references().get(0))
+                                        .forEach(video -> known.put(
+                                                video.info().source().videoId(),
+                                                video.info().source().uri()))));
+        return known;
+    }
+
     /** Writes beside published labels which run they are of: in the store another run may take its place. */
     void record(RunFolder folder, RunFolder.Staging labels, DatasetResult result) {
         Predicate<RunManifest> wanted = run -> run.digest().equals(result.digest());
@@ -67,11 +82,7 @@ final class StoredLabels {
 
     private Optional<RunManifest> beside(Location folder) {
         Location file = folder.resolve(OutputNames.RUN);
-        try (InputStream in = storage.files().open(file).orElse(null)) {
-            return in == null ? Optional.empty() : RunManifest.read(file.toString(), in.readAllBytes());
-        } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be read: " + e.getMessage(), e);
-        }
+        return storage.files().read(file).flatMap(content -> RunManifest.read(file.toString(), content));
     }
 
     private Optional<RunManifest> only(Predicate<RunManifest> wanted) {

@@ -5,45 +5,53 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import io.flowcut.activities.dataset.correction.CvatImport;
 import io.flowcut.activities.dataset.correction.CvatTask;
 import io.flowcut.activities.dataset.correction.VideoNames;
-import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.ToDoubleBiFunction;
 import java.util.stream.Collectors;
 
-/** Finds out which videos of an output folder the tasks of a file from CVAT show: by their names, else by their tracks. */
+/** Finds out which videos of an output folder the tasks of a file from CVAT show, by their names and their tracks. */
 final class TaskVideos {
-    /**
-     * A task and the id of its video.
-     *
-     * @param named whether CVAT wrote the name of the video
-     */
-    record TaskVideo(CvatTask task, String video, boolean named) {}
+    /** A task and the id of its video. */
+    record TaskVideo(CvatTask task, String video) {}
 
     /** So many ids stand in a message. */
     private static final int LISTED = 20;
 
+    /** Among thousands of videos some have similar tracks by chance. */
+    private static final double OF_ANY_NAME = 0.8;
+
+    /** By how much the evidence for a video must exceed that for any other. */
+    private static final double LEAD = 0.2;
+
     private final CvatImport file;
     private final String out;
     private final Map<String, VideoResult> videos;
-    private final Function<String, VideoTracks> tracks;
+    private final ToDoubleBiFunction<CvatTask, VideoResult> evidence;
     private final VideoNames names;
     private final List<String> left = new ArrayList<>();
 
     /**
      * @param out what messages call the folder
      * @param videos by id
-     * @param tracks reads the present tracks of a video
+     * @param evidence as {@link CvatImport#evidence}
      */
-    TaskVideos(CvatImport file, String out, Map<String, VideoResult> videos, Function<String, VideoTracks> tracks) {
+    TaskVideos(
+            CvatImport file,
+            String out,
+            Map<String, VideoResult> videos,
+            ToDoubleBiFunction<CvatTask, VideoResult> evidence) {
         this.file = file;
         this.out = out;
         this.videos = videos;
-        this.tracks = tracks;
+        this.evidence = evidence;
         names = new VideoNames(videos.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey,
@@ -65,10 +73,7 @@ final class TaskVideos {
         for (CvatTask task : tasks) {
             Optional<String> id = tasks.size() == 1 ? wanted.or(() -> only(task)) : video(task);
             if (id.isPresent() && wanted.orElse(id.get()).equals(id.get())) {
-                found.add(new TaskVideo(
-                        task,
-                        id.get(),
-                        task.exported() && names.find(task.names()).equals(id)));
+                found.add(new TaskVideo(task, id.get()));
             } else {
                 left.add("the task " + task + " is left out, because " + out + " has no such video, only " + listed());
             }
@@ -90,14 +95,31 @@ final class TaskVideos {
                         .findFirst());
     }
 
+    /** Tracks say more than a name, which cameras reuse. Videos of other names are read only where those of the name do not fit. */
     private Optional<String> video(CvatTask task) {
-        return names.find(task.names()).or(() -> {
-            List<String> shown = videos.keySet().stream()
-                    .filter(id -> file.shows(task, tracks.apply(id)))
-                    .limit(2)
-                    .toList();
-            return shown.size() == 1 ? Optional.of(shown.get(0)) : Optional.empty();
-        });
+        List<String> named = names.find(task.names());
+        return shown(task, named, CvatImport.SAME_VIDEO)
+                .or(() -> task.hasNumbers() ? shown(task, videos.keySet(), OF_ANY_NAME) : Optional.empty())
+                .or(() -> named.stream().filter(id -> named.size() == 1).findFirst());
+    }
+
+    /** The video that the tracks of a task speak for; empty where they speak about as well for one of other content. */
+    private Optional<String> shown(CvatTask task, Collection<String> ids, double least) {
+        record Candidate(String id, String digest, double evidence) {}
+        List<Candidate> ranked = ids.stream()
+                .map(id -> {
+                    VideoResult video = Objects.requireNonNull(videos.get(id));
+                    return new Candidate(id, video.info().digest(), evidence.applyAsDouble(task, video));
+                })
+                .sorted(Comparator.comparingDouble(Candidate::evidence).reversed())
+                .toList();
+        return ranked.stream()
+                .findFirst()
+                .filter(best -> best.evidence() >= least)
+                .filter(best -> ranked.stream()
+                        .allMatch(other ->
+                                other.digest().equals(best.digest()) || other.evidence() <= best.evidence() - LEAD))
+                .map(Candidate::id);
     }
 
     private String listed() {

@@ -1,7 +1,12 @@
 package io.flowcut.worker.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.dataset.PalettePng;
 import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.testing.Golden;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
@@ -9,7 +14,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that run commands of the program in this process, with a folder of their own and what was printed. */
@@ -25,6 +32,32 @@ abstract class CommandTest {
     final int run(String... arguments) {
         Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err), false);
         return new FlowCut(terminal, environment, new StandardPipeline(Map.of())).run(arguments);
+    }
+
+    /** Runs a command line that must succeed. */
+    final void succeed(String... arguments) {
+        assertThat(run(arguments)).as("%s: %s", List.of(arguments), err).isZero();
+    }
+
+    /** Copies a folder of the shared data into that of the test; skips the test where there is none. */
+    final void copyShared(String name) throws IOException {
+        Path shared = Golden.shared().resolve(name);
+        try (Stream<Path> all = Files.walk(shared)) {
+            for (Path file : all.toList()) {
+                Path copy = folder.resolve(shared.relativize(file).toString());
+                if (Files.isDirectory(file)) {
+                    Files.createDirectories(copy);
+                } else {
+                    // Not a copy of the rights, which forbid to write.
+                    Files.write(copy, Files.readAllBytes(file));
+                }
+            }
+        }
+    }
+
+    /** A JSON file in the folder of the test. */
+    final JsonNode json(String name) throws IOException {
+        return new ObjectMapper().readTree(folder.resolve(name).toFile());
     }
 
     /** A path in the folder of the test. */

@@ -15,12 +15,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MovedOutputTest extends CommandTest {
     private static final Pattern TRACK = Pattern.compile("<track .*?</track>", Pattern.DOTALL);
 
-    private void succeed(String... arguments) {
-        assertThat(run(arguments))
-                .as("%s: %s", String.join(" ", arguments), err)
-                .isZero();
-    }
-
     private void generate(String to, int seed) {
         succeed(
                 "generate",

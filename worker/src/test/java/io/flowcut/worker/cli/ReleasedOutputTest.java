@@ -3,8 +3,6 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.testing.Golden;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -20,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the released program wrote in /srv/flowcut is opened, continued and extended elsewhere: a video, its labels with a
+ * What the release of format 1 wrote in /srv/flowcut is opened, continued and extended elsewhere: a video, its labels with a
  * correction in them, the dataset made of these, and a model.
  */
 class ReleasedOutputTest extends CommandTest {
@@ -28,22 +26,7 @@ class ReleasedOutputTest extends CommandTest {
 
     @BeforeEach
     void copy() throws IOException {
-        Path released = Golden.shared().resolve("released/d3953f2");
-        try (Stream<Path> all = Files.walk(released)) {
-            for (Path file : all.toList()) {
-                Path copy = folder.resolve(released.relativize(file).toString());
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(copy);
-                } else {
-                    // Not a copy of the rights, which forbid to write.
-                    Files.write(copy, Files.readAllBytes(file));
-                }
-            }
-        }
-    }
-
-    private void succeed(String... arguments) {
-        assertThat(run(arguments)).as("%s: %s", List.of(arguments), err).isZero();
+        copyShared("released/d3953f2");
     }
 
     private Map<String, byte[]> files(String name) throws IOException {
@@ -54,10 +37,6 @@ class ReleasedOutputTest extends CommandTest {
             }
         }
         return files;
-    }
-
-    private JsonNode json(String name) throws IOException {
-        return new ObjectMapper().readTree(folder.resolve(name).toFile());
     }
 
     private static List<String> checked(JsonNode annotations) {

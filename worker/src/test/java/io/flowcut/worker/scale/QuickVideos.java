@@ -1,10 +1,15 @@
 package io.flowcut.worker.scale;
 
+import io.flowcut.activities.dataset.FrameNames;
+import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
+import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.step.ActivityBoundary;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.activities.storage.JsonLines;
@@ -12,6 +17,12 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.dataset.DatasetActivities;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
+import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
+import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
@@ -114,8 +125,8 @@ final class QuickVideos {
 
     /** The steps of the dataset. */
     DatasetActivities activities() {
-        DatasetActivitiesImpl real =
-                new DatasetActivitiesImpl(store, video -> List.of("00000", "00001"), new DiskFiles(false));
+        FrameNames names = video -> List.of("00000", "00001");
+        DatasetActivitiesImpl real = new DatasetActivitiesImpl(store, names, new DiskFiles(false));
         return new DatasetActivities() {
             @Override
             public ManifestIndex indexManifest(ArtifactRef manifest) {
@@ -137,7 +148,13 @@ final class QuickVideos {
 
             @Override
             public DatasetResult assemble(AssembleRequest request) {
-                return real.assemble(request);
+                DiskFiles files = new DiskFiles(false);
+                return ActivityBoundary.call(progress -> new DatasetAssembly(store, names)
+                        .process(
+                                request,
+                                new OutputFolder(files, request.output()),
+                                new CheckedTracks(files, request.output()),
+                                progress));
             }
         };
     }

@@ -1,17 +1,23 @@
 package io.flowcut.activities.dataset.correction;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.ToIntBiFunction;
+import java.util.stream.Stream;
 
 /**
  * What people corrected in the labels of a video. It holds for every later labelling of that video, whatever tracks that finds.
@@ -26,8 +32,25 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
 
     public static final Corrections NONE = new Corrections(List.of(), List.of(), Set.of());
 
-    /** A track and its class. */
-    public record CheckedTrack(Track track, String category) {}
+    /**
+     * A track as it was drawn, and its class.
+     *
+     * @param layers by frame, where it is not 0, which is the layer of all that FlowCut finds; a higher layer hides a lower one
+     */
+    public record CheckedTrack(
+            Track track,
+            String category,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Integer> layers) {
+        public CheckedTrack {
+            // JSON of a track on layer 0 has none.
+            layers = layers == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(layers));
+        }
+
+        /** A track on layer 0. */
+        public CheckedTrack(Track track, String category) {
+            this(track, category, Map.of());
+        }
+    }
 
     public Corrections {
         tracks = distinct(tracks);
@@ -42,7 +65,7 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
             CheckedTrack other = distinct.get(track.id());
             if (other == null) {
                 distinct.put(track.id(), one);
-            } else if (Pieces.fit(byFrame(other.track().masks()), byFrame(track.masks()))) {
+            } else if (Pieces.fit(Pieces.byFrame(other.track().masks()), Pieces.byFrame(track.masks()))) {
                 distinct.put(track.id(), new CheckedTrack(joined(other.track(), track), other.category()));
             } else {
                 distinct.put(free, new CheckedTrack(new Track(free, track.score(), track.masks()), one.category()));
@@ -59,12 +82,13 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
         return new Track(track.id(), track.score(), List.copyOf(masks.values()));
     }
 
-    private static Map<Integer, Rle> byFrame(List<TrackMask> masks) {
-        return masks.stream().collect(Collectors.toMap(TrackMask::frame, TrackMask::mask));
+    /** The labels of a video: {@link #merge}, without what higher layers hide. */
+    public List<Track> apply(List<Track> found) {
+        return visible(merge(found));
     }
 
     /** Puts the checked tracks in the place of what a labelling found of the same objects. */
-    public List<Track> apply(List<Track> found) {
+    public List<Track> merge(List<Track> found) {
         List<Track> all =
                 new ArrayList<>(tracks.stream().map(CheckedTrack::track).toList());
         Set<Integer> ids = new HashSet<>(all.stream().map(Track::id).toList());
@@ -85,6 +109,63 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
         return all;
     }
 
+    /** What is seen of merged tracks; one that is hidden in all its frames is left out. */
+    List<Track> visible(List<Track> merged) {
+        Map<Integer, Map<Integer, Integer>> layers = new HashMap<>();
+        Map<Integer, List<Layer>> layered = new HashMap<>();
+        for (CheckedTrack checked : tracks) {
+            layers.put(checked.track().id(), checked.layers());
+            checked.layers().keySet().forEach(frame -> layered.putIfAbsent(frame, new ArrayList<>()));
+        }
+        if (layered.isEmpty()) {
+            return merged;
+        }
+        ToIntBiFunction<Track, TrackMask> layer =
+                (track, mask) -> layers.getOrDefault(track.id(), Map.of()).getOrDefault(mask.frame(), 0);
+        for (Track track : merged) {
+            for (TrackMask mask : track.masks()) {
+                Optional.ofNullable(layered.get(mask.frame()))
+                        .ifPresent(frame -> frame.add(new Layer(layer.applyAsInt(track, mask), mask.mask())));
+            }
+        }
+        List<Track> visible = new ArrayList<>();
+        for (Track track : merged) {
+            List<TrackMask> masks = track.masks().stream()
+                    .map(mask ->
+                            below(mask, layer.applyAsInt(track, mask), layered.getOrDefault(mask.frame(), List.of())))
+                    .filter(mask -> mask.mask().area() > 0)
+                    .toList();
+            if (!masks.isEmpty()) {
+                visible.add(new Track(track.id(), track.score(), masks));
+            }
+        }
+        return visible;
+    }
+
+    private record Layer(int number, Rle mask) {}
+
+    private static TrackMask below(TrackMask mask, int layer, List<Layer> frame) {
+        Rle rest = mask.mask();
+        for (Layer other : frame) {
+            rest = other.number() > layer ? rest.without(other.mask()) : rest;
+        }
+        return new TrackMask(mask.frame(), rest, mask.score());
+    }
+
+    /** Whether all masks lie within a video. */
+    boolean fit(VideoInfo video) {
+        return Stream.concat(tracks.stream().map(checked -> checked.track().masks()), removed.stream())
+                .flatMap(List::stream)
+                .allMatch(mask -> mask.frame() < video.frames()
+                        && mask.mask().width() == video.width()
+                        && mask.mask().height() == video.height());
+    }
+
+    /** Whether these were made on some labels: a track that people left or removed is among them, mask for mask. */
+    boolean wereMadeOn(List<Track> found) {
+        return found.stream().anyMatch(track -> left.contains(digest(track)) || removed.contains(track.masks()));
+    }
+
     private boolean isKnown(Track track) {
         return tracks.stream()
                         .anyMatch(
@@ -94,7 +175,7 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
 
     /** Whether two tracks are one object: they share half the frames of the shorter one, and match there. */
     private static boolean isSame(List<TrackMask> some, List<TrackMask> others) {
-        Map<Integer, Rle> byFrame = byFrame(others);
+        Map<Integer, Rle> byFrame = Pieces.byFrame(others);
         double sum = 0;
         int shared = 0;
         for (TrackMask mask : some) {

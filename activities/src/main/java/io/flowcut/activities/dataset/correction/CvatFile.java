@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -25,9 +26,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Annotations as "CVAT for video 1.1", the XML file or the zip around it, of a task, a job or a project.
  *
+ * @param labels the label list of the task or project, in order
  * @param unread tracks whose shapes cover no area, a line of text for each
  */
-record CvatFile(List<CvatTask> tasks, List<String> unread) {
+record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> unread) {
+    private static final Set<String> UPLOADED = Set.of("auto", "file");
     private static final String EXPORT = "export the task from CVAT as \"CVAT for video 1.1\"";
 
     /**
@@ -102,7 +105,7 @@ record CvatFile(List<CvatTask> tasks, List<String> unread) {
             if (tasks.isEmpty()) {
                 throw badInput(file.toString(), "no tracks; " + EXPORT);
             }
-            return new CvatFile(tasks, unread);
+            return new CvatFile(tasks, meta.labels(), unread);
         }
 
         private void begin(CvatElement element) {
@@ -115,7 +118,9 @@ record CvatFile(List<CvatTask> tasks, List<String> unread) {
             }
             if (section.equals("track") && open.size() == 2) {
                 int group = element.find("group_id").isPresent() ? element.whole("group_id") : 0;
-                track = new CvatTrack(element.text("label"), group, new TreeMap<>());
+                boolean uploaded =
+                        element.find("source").filter(UPLOADED::contains).isPresent();
+                track = new CvatTrack(element.text("label"), group, uploaded, new TreeMap<>());
                 isUnread = false;
                 meta.add(track, element);
             }

@@ -26,6 +26,9 @@ public final class CvatImport {
     /** What review calls tracks that a person should look at. */
     public static final String CHECK = "check";
 
+    /** From this mean IoU on, the tracks of a task are labels of the same video as the present ones. */
+    public static final double SAME_VIDEO = 0.5;
+
     private final Path path;
     private final CvatFile file;
     private final boolean classes;
@@ -45,8 +48,20 @@ public final class CvatImport {
         file = CvatFile.read(path);
     }
 
-    /** What came of a task; the corrections are empty when nothing was changed. */
-    public record Result(Optional<Corrections> corrections, int corrected, int added, int deleted) {}
+    /**
+     * What came of a task.
+     *
+     * @param corrections empty when nothing was changed
+     * @param outdated untouched tracks of earlier labels of the video, which were left out
+     */
+    public record Result(Optional<Corrections> corrections, int corrected, int added, int deleted, int outdated) {}
+
+    /** The classes of the file in the order of its label list; none where labels are not kept. */
+    public List<String> classes() {
+        return file.labels().stream()
+                .filter(label -> classes && !label.equals(CHECK))
+                .toList();
+    }
 
     /** The tasks of the file: one, or those of a project. */
     public List<CvatTask> tasks() {
@@ -58,28 +73,51 @@ public final class CvatImport {
         return file.unread().stream().map(line -> path + ": " + line).toList();
     }
 
-    /** Whether a task has polygons that export writes of a video today. */
-    public boolean shows(CvatTask task, VideoTracks video) {
-        return new KnownTracks(video).areIn(task);
+    /**
+     * How sure it is by its tracks that a task shows a video.
+     *
+     * @param video with the corrections merged into it
+     * @return above 1 for an export of these tracks, from {@link #SAME_VIDEO} on for one of other labels of the video; 0 where nothing tells
+     */
+    public double evidence(CvatTask task, VideoTracks video, Corrections earlier) {
+        if (!task.hasShapeOf(video) || task.frames(video).last() >= video.frames()) {
+            return 0;
+        }
+        KnownTracks known = new KnownTracks(video, earlier);
+        CvatTask scaled = task.at(video);
+        return (known.areIn(scaled) ? 1 : 0) + known.agreement(scaled).orElse(0);
     }
 
     /**
      * Compares a task with the present tracks of a video.
      *
-     * @param earlier corrections that are in these
-     * @param sure whether the user or CVAT says that the task belongs to this video, whatever its polygons
+     * @param video with the corrections merged into it
+     * @param earlier these corrections
+     * @param sure whether the user says that the task belongs to this video, whatever its polygons
      * @throws FlowCutException of type BadInput when the task is of another video
      */
-    public Result compare(CvatTask task, VideoTracks video, Corrections earlier, boolean sure) {
-        requireSameVideo(task, video);
-        KnownTracks known = new KnownTracks(video);
+    public Result compare(CvatTask given, VideoTracks video, Corrections earlier, boolean sure) {
+        requireSameVideo(given, video);
+        CvatTask task = given.at(video);
+        KnownTracks known = new KnownTracks(video, earlier);
         boolean foreign = known.areForeignTo(task);
-        if (!sure && foreign) {
+        // A name does not tell: cameras reuse theirs.
+        if (foreign && !sure && !(task.exported() && known.agreement(task).orElse(0) >= SAME_VIDEO)) {
             throw badInput(
                     path.toString(),
                     "has none of the polygons that export writes of " + video.videoId()
                             + " today; if it belongs there all the same, say --video " + video.videoId());
         }
+        CvatMatching matching = new CvatMatching(task, video, known);
+        List<CvatObject> all = matching.objects();
+        List<CvatObject> objects = all.stream()
+                .filter(object -> !(foreign && task.exported() && object.looksUntouched())
+                        || isApproved(category(Optional.of(object.label()), Optional.empty())))
+                .toList();
+        return corrections(matching.process(objects, foreign), known, earlier, all.size() - objects.size());
+    }
+
+    private Result corrections(List<Match> matches, KnownTracks known, Corrections earlier, int outdated) {
         Map<Integer, CheckedTrack> checkedBefore = earlier.tracks().stream()
                 .collect(Collectors.toMap(checked -> checked.track().id(), checked -> checked));
         List<CheckedTrack> checked = new ArrayList<>();
@@ -89,14 +127,18 @@ public final class CvatImport {
         int corrected = 0;
         int added = 0;
         int deleted = 0;
-        for (Match match : new CvatMatching(task, video, known).process(foreign)) {
+        for (Match match : matches) {
             Optional<Track> before = match.before();
             Optional<CheckedTrack> earlierCheck =
                     before.flatMap(track -> Optional.ofNullable(checkedBefore.get(track.id())));
             String category = category(match.label(), earlierCheck);
             boolean same = before.filter(track -> isSame(track, match.masks())).isPresent();
-            boolean approved = match.label().isPresent() && (approve || !category.equals(Corrections.OBJECT));
-            if (same && earlierCheck.isEmpty() && !approved) {
+            boolean approved = match.label().isPresent() && isApproved(category);
+            // Exports put all on layer 0.
+            Map<Integer, Integer> layers = match.layers().isEmpty()
+                    ? earlierCheck.map(CheckedTrack::layers).orElse(Map.of())
+                    : match.layers();
+            if (same && earlierCheck.isEmpty() && !approved && layers.isEmpty()) {
                 left.add(Corrections.digest(before.orElseThrow()));
                 continue;
             }
@@ -108,14 +150,19 @@ public final class CvatImport {
                 continue;
             }
             int id = before.map(Track::id).orElseGet(() -> free(ids));
-            CheckedTrack now = new CheckedTrack(checked(id, match.masks()), category);
+            CheckedTrack now = new CheckedTrack(checked(id, match.masks()), category, layers);
             checked.add(now);
             added += before.isEmpty() ? 1 : 0;
             corrected += before.isPresent() && earlierCheck.filter(now::equals).isEmpty() ? 1 : 0;
         }
-        return corrected + added + deleted == 0
-                ? new Result(Optional.empty(), 0, 0, 0)
-                : new Result(Optional.of(new Corrections(checked, removed, left)), corrected, added, deleted);
+        Optional<Corrections> changed = corrected + added + deleted == 0
+                ? Optional.empty()
+                : Optional.of(new Corrections(checked, removed, left));
+        return new Result(changed, corrected, added, deleted, outdated);
+    }
+
+    private boolean isApproved(String category) {
+        return approve || !category.equals(Corrections.OBJECT);
     }
 
     private void requireSameVideo(CvatTask task, VideoTracks video) {
@@ -124,7 +171,7 @@ public final class CvatImport {
             boolean whole = frames.first() == 0 && frames.step() == 1;
             throw other(video, whole ? frames.count() + " frames" : "a frame " + frames.last(), video.frames() + "");
         }
-        if (task.width() != 0 && (task.width() != video.width() || task.height() != video.height())) {
+        if (!task.hasShapeOf(video)) {
             throw other(video, task.width() + "x" + task.height() + " pixels", video.width() + "x" + video.height());
         }
         for (CvatTrack track : task.tracks()) {
@@ -142,8 +189,13 @@ public final class CvatImport {
 
     private String category(Optional<String> label, Optional<CheckedTrack> earlier) {
         return label.filter(name -> classes)
-                .map(name -> name.equals(CHECK) ? Corrections.OBJECT : name)
+                .map(CvatImport::category)
                 .orElseGet(() -> earlier.map(CheckedTrack::category).orElse(Corrections.OBJECT));
+    }
+
+    /** The class that a label stands for. */
+    static String category(String label) {
+        return label.equals(CHECK) ? Corrections.OBJECT : label;
     }
 
     private static int free(Set<Integer> ids) {
@@ -165,8 +217,6 @@ public final class CvatImport {
     }
 
     private static boolean isSame(Track track, NavigableMap<Integer, Rle> masks) {
-        return track.masks().stream()
-                .collect(Collectors.toMap(TrackMask::frame, TrackMask::mask))
-                .equals(masks);
+        return Pieces.byFrame(track.masks()).equals(masks);
     }
 }

@@ -3,16 +3,21 @@ package io.flowcut.activities.dataset.correction;
 import io.flowcut.activities.dataset.correction.CvatTask.CvatTrack;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds out which objects of a task are which present tracks, and what of these the task leaves as it was. */
 final class CvatMatching {
@@ -20,12 +25,19 @@ final class CvatMatching {
     private final VideoTracks video;
     private final KnownTracks present;
     private final CvatFrames frames;
+    /** How many tracks have a shape in a frame, for the frames where any has. */
+    private final NavigableMap<Integer, Integer> shapes = new TreeMap<>();
+
+    private final Map<Integer, Track> unmatched;
+    private final IdentityHashMap<CvatObject, Track> matched = new IdentityHashMap<>();
 
     CvatMatching(CvatTask task, VideoTracks video, KnownTracks present) {
         this.task = task;
         this.video = video;
         this.present = present;
         frames = task.frames(video);
+        task.tracks().forEach(track -> track.shapes().keySet().forEach(frame -> shapes.merge(frame, 1, Integer::sum)));
+        unmatched = new TreeMap<>(present.tracks());
     }
 
     /**
@@ -34,123 +46,154 @@ final class CvatMatching {
      * @param label its label in CVAT; empty where the task does not show it
      * @param before the present track that it was
      * @param masks by frame; none when it was deleted
+     * @param layers by frame, where it is not 0
      */
-    record Match(Optional<String> label, Optional<Track> before, NavigableMap<Integer, Rle> masks) {}
+    record Match(
+            Optional<String> label,
+            Optional<Track> before,
+            NavigableMap<Integer, Rle> masks,
+            Map<Integer, Integer> layers) {}
 
     /**
-     * All objects of the task, and those present tracks that it lacks.
-     *
-     * @param foreign whether the task was made of other labels of the video, so that its numbers say nothing
+     * The objects of the task. Tracks with one number are one object, as grouping means in CVAT's exports of instances, unless people gave them
+     * different classes: a rider and a horse stay two.
      */
-    List<Match> process(boolean foreign) {
-        return foreign ? byPlace() : byNumber();
-    }
-
-    /** Objects replace the tracks in whose place they are; what the task lacks nobody took away. */
-    private List<Match> byPlace() {
-        Map<Integer, Track> left = new TreeMap<>(present.tracks());
-        List<Match> matches = new ArrayList<>();
-        for (CvatObject object : joined()) {
-            Optional<Track> before = left.values().stream()
-                    .filter(track -> !Collections.disjoint(
-                            masks(track).keySet(), object.masks().keySet()))
-                    .filter(track -> Pieces.fit(object.masks(), masks(track)))
-                    .findFirst();
-            before.ifPresent(track -> left.remove(track.id()));
-            matches.add(before.map(track -> match(object, track))
-                    .orElseGet(() -> new Match(Optional.of(object.label()), before, object.masks())));
-        }
-        left.values().forEach(track -> matches.add(new Match(Optional.empty(), Optional.of(track), masks(track))));
-        return matches;
-    }
-
-    /** The objects of the task; pieces of one have its number. */
-    private List<CvatObject> joined() {
-        List<CvatObject> objects = new ArrayList<>();
-        Map<Integer, CvatObject> numbered = new TreeMap<>();
+    List<CvatObject> objects() {
+        Map<Object, List<CvatTrack>> groups = new LinkedHashMap<>();
         for (CvatTrack track : task.tracks()) {
-            CvatObject object = CvatObject.of(track, video, present);
-            CvatObject earlier = track.group() == 0 ? null : numbered.putIfAbsent(track.group(), object);
-            if (earlier != null && Pieces.fit(earlier.masks(), object.masks())) {
-                earlier.join(object, Map.of());
-            } else {
-                objects.add(object);
+            if (!track.shapes().isEmpty()) {
+                String category = CvatImport.category(track.label());
+                Object key = track.group() == 0 ? groups.size() : List.of(track.group(), category);
+                groups.computeIfAbsent(key, first -> new ArrayList<>()).add(track);
             }
         }
-        return objects;
+        return groups.values().stream()
+                .map(group -> CvatObject.of(group, video, frames, present))
+                .toList();
     }
 
-    private List<Match> byNumber() {
-        Map<Integer, CvatObject> numbered = new TreeMap<>();
-        List<CvatObject> others = new ArrayList<>();
-        List<Match> matches = new ArrayList<>();
-        for (CvatTrack track : task.tracks()) {
-            Track before = present.tracks().get(track.group());
-            if (track.shapes().isEmpty()) {
-                // What cannot be read takes nothing away.
-                Optional.ofNullable(before)
-                        .ifPresent(one -> matches.add(new Match(Optional.empty(), Optional.of(one), masks(one))));
-                continue;
-            }
-            CvatObject object = CvatObject.of(track, video, present);
-            CvatObject earlier = numbered.get(track.group());
-            if (before == null || (earlier != null && !Pieces.fit(earlier.masks(), object.masks()))) {
-                others.add(object);
-            } else if (earlier == null) {
-                numbered.put(track.group(), object);
-            } else {
-                earlier.join(object, masks(before));
-            }
-        }
-        Map<Integer, Track> left = new TreeMap<>(present.tracks());
-        matches.forEach(match -> match.before().ifPresent(track -> left.remove(track.id())));
-        numbered.forEach((id, object) ->
-                Optional.ofNullable(left.remove(id)).ifPresent(before -> matches.add(match(object, before))));
-        for (CvatObject object : others) {
+    /**
+     * Some objects of the task, and those present tracks that they lack. Called once.
+     *
+     * @param foreign whether the task was made of other labels of the video, so that its numbers say nothing, and nobody took away what it lacks
+     */
+    List<Match> process(List<CvatObject> objects, boolean foreign) {
+        // What was drawn has no number, and comes back with every further export of the task.
+        match(objects, object -> unmatched.values().stream().filter(track -> isSame(object, track)));
+        if (foreign) {
+            match(objects, object -> unmatched.values().stream().filter(track -> isInPlaceOf(object, track)));
+        } else {
+            match(
+                    objects,
+                    object -> numbered(object).filter(track -> object.known().containsKey(track.id())));
+            match(objects, this::numbered);
             // Who merges, splits or groups tracks in CVAT takes their number away.
-            Optional<Track> before = object.known().entrySet().stream()
-                    .filter(known -> left.containsKey(known.getKey()))
-                    .max(Map.Entry.comparingByValue())
-                    .map(known -> left.remove(known.getKey()));
-            matches.add(before.map(track -> match(object, track))
-                    .orElseGet(() -> new Match(Optional.of(object.label()), before, object.masks())));
+            match(
+                    objects,
+                    object -> object.known().entrySet().stream()
+                            .sorted(Map.Entry.<Integer, Integer>comparingByValue()
+                                    .reversed())
+                            .flatMap(known -> Stream.ofNullable(unmatched.get(known.getKey()))));
         }
-        left.values()
-                .forEach(track -> matches.add(
-                        new Match(Optional.empty(), Optional.of(track), completed(CvatObject.NOWHERE, track))));
+        List<Match> matches = new ArrayList<>();
+        for (CvatObject object : objects) {
+            Optional<Track> before = Optional.ofNullable(matched.get(object));
+            NavigableMap<Integer, Rle> masks =
+                    before.map(track -> completed(object, track)).orElse(object.masks());
+            matches.add(new Match(Optional.of(object.label()), before, masks, object.layers()));
+        }
+        // What cannot be read takes nothing away.
+        Set<Integer> unread = task.tracks().stream()
+                .filter(track -> track.shapes().isEmpty())
+                .map(CvatTrack::group)
+                .collect(Collectors.toSet());
+        for (Track track : unmatched.values()) {
+            NavigableMap<Integer, Rle> masks = foreign || unread.contains(track.id())
+                    ? Pieces.byFrame(track.masks())
+                    : completed(CvatObject.NOWHERE, track);
+            matches.add(new Match(Optional.empty(), Optional.of(track), masks, Map.of()));
+        }
         return matches;
     }
 
-    private Match match(CvatObject object, Track before) {
-        return new Match(Optional.of(object.label()), Optional.of(before), completed(object, before));
+    /** Gives each object that has no track yet the first of its candidates. */
+    private void match(List<CvatObject> objects, Function<CvatObject, Stream<Track>> candidates) {
+        for (CvatObject object : objects) {
+            if (!matched.containsKey(object)) {
+                candidates.apply(object).findFirst().ifPresent(track -> {
+                    matched.put(object, track);
+                    unmatched.remove(track.id());
+                });
+            }
+        }
     }
 
-    private static NavigableMap<Integer, Rle> masks(Track track) {
-        return track.masks().stream()
-                .collect(Collectors.toMap(TrackMask::frame, TrackMask::mask, (one, other) -> one, TreeMap::new));
+    private Stream<Track> numbered(CvatObject object) {
+        return Stream.ofNullable(unmatched.get(object.tracks().get(0).group()));
+    }
+
+    private static boolean isSame(CvatObject object, Track track) {
+        return track.masks().size() == object.masks().size()
+                && track.masks().stream()
+                        .allMatch(mask ->
+                                Objects.equals(mask.mask(), object.masks().get(mask.frame())));
+    }
+
+    private static boolean isInPlaceOf(CvatObject object, Track track) {
+        Map<Integer, Rle> masks = Pieces.byFrame(track.masks());
+        return !Collections.disjoint(masks.keySet(), object.masks().keySet()) && Pieces.fit(object.masks(), masks);
     }
 
     /** The masks of an object, and those that it had in frames of which the task says nothing. */
     private NavigableMap<Integer, Rle> completed(CvatObject object, Track before) {
-        NavigableMap<Integer, Rle> had = masks(before);
+        NavigableMap<Integer, Rle> had = Pieces.byFrame(before.masks());
         NavigableMap<Integer, Rle> completed = new TreeMap<>(object.masks());
         had.forEach((frame, mask) -> {
-            if (frames.shows(frame) ? object.silent().contains(frame) : !isGone(frame, had, object)) {
+            boolean hidden = !object.tracks().isEmpty() && present.isHidden(before.id(), frame);
+            if (hidden || (frames.shows(frame) && isDeleted(frame, object, before.id(), had.keySet()))) {
+                completed.putIfAbsent(frame, mask);
+            }
+        });
+        had.forEach((frame, mask) -> {
+            if (!frames.shows(frame) && !isGone(frame, had, completed)) {
                 completed.putIfAbsent(frame, mask);
             }
         });
         return completed;
     }
 
+    /**
+     * Whether an object lacks a frame because the frame was deleted in CVAT. The export does not name such frames; it has no shapes on them,
+     * whereas a track otherwise goes on until an outside shape ends it. A track whose first frames were deleted begins late, as one does whose
+     * first keyframes a person removed; but then it counts as edited, and other tracks hardly begin late with it.
+     */
+    private boolean isDeleted(int frame, CvatObject object, int track, Set<Integer> had) {
+        List<Map.Entry<Integer, CvatShape>> last = object.before(frame).toList();
+        if (last.stream().anyMatch(shape -> shape.getKey() == frame)) {
+            return false;
+        }
+        if (last.stream().anyMatch(shape -> !shape.getValue().outside())) {
+            return true;
+        }
+        Map.Entry<Integer, Integer> next = shapes.ceilingEntry(frame);
+        boolean endedByAPerson = last.stream().anyMatch(shape -> had.contains(shape.getKey()));
+        return !endedByAPerson
+                && object.known().containsKey(track)
+                && next != null
+                && next.getKey() > frame
+                && object.masks().containsKey(next.getKey())
+                && (next.getValue() > 1 || object.tracks().stream().allMatch(CvatTrack::uploaded));
+    }
+
     /** Whether a person took an object away on both sides of a frame that the task steps over. */
-    private boolean isGone(int frame, Map<Integer, Rle> had, CvatObject object) {
+    private boolean isGone(int frame, Map<Integer, Rle> had, Map<Integer, Rle> has) {
         if (!frames.stepsOver(frame)) {
             return false;
         }
         int earlier = frames.before(frame);
         int later = earlier + frames.step();
         return (had.containsKey(earlier) || had.containsKey(later))
-                && !object.masks().containsKey(earlier)
-                && !object.masks().containsKey(later);
+                && !has.containsKey(earlier)
+                && !has.containsKey(later);
     }
 }

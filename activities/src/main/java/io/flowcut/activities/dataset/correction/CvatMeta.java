@@ -49,7 +49,7 @@ final class CvatMeta {
         CvatTask task(int offset) {
             return new CvatTask(
                     Stream.of(source, name).filter(text -> !text.isEmpty()).toList(),
-                    !id.isEmpty(),
+                    !id.isEmpty() || !source.isEmpty(),
                     size == 0 ? Optional.empty() : Optional.of(new CvatFrames(start, step, shown())),
                     width,
                     height,
@@ -59,11 +59,12 @@ final class CvatMeta {
         private static CvatTrack moved(CvatTrack track, int offset) {
             NavigableMap<Integer, CvatShape> shapes = new TreeMap<>();
             track.shapes().forEach((frame, shape) -> shapes.put(frame - offset, shape));
-            return new CvatTrack(track.label(), track.group(), shapes);
+            return track.with(shapes);
         }
     }
 
     private final List<Draft> drafts = new ArrayList<>();
+    private final List<String> labels = new ArrayList<>();
 
     /** Takes an element that begins. */
     void begin(String parent, String name) {
@@ -74,6 +75,12 @@ final class CvatMeta {
 
     /** Takes the text of an element that ends. The name of the file and the size of a frame may stand behind their task. */
     void end(String parent, String text, CvatElement element) {
+        if (parent.equals("label") && element.name().equals("name")) {
+            labels.add(text);
+        } else if (parent.equals("label") && element.name().equals("parent") && !labels.isEmpty()) {
+            // A point of a skeleton is no class.
+            labels.remove(labels.size() - 1);
+        }
         if (!TASKS.contains(parent) && !parent.equals("meta") && !parent.equals("original_size")) {
             return;
         }
@@ -101,6 +108,11 @@ final class CvatMeta {
             drafts.add(new Draft());
         }
         return drafts.get(drafts.size() - 1);
+    }
+
+    /** The label list of the task or project, in order. */
+    List<String> labels() {
+        return labels.stream().distinct().toList();
     }
 
     /** Takes a track. */

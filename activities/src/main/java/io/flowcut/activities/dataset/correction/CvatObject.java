@@ -6,8 +6,9 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -15,94 +16,133 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
- * An object as a task of CVAT has it. A polygon that comes back as it went out stands for the mask that it was made of, and so do the
- * frames between two such keyframes; every other shape is filled.
+ * An object as a task of CVAT has it: a track, or all tracks of a group. A polygon that comes back as it went out stands for the mask that it
+ * was made of, and so do the frames between two such keyframes; every other shape is filled.
  *
+ * @param tracks what it is made of
  * @param masks by frame
- * @param silent frames of which the task says nothing, though the object is there before and behind them
  * @param known how many untouched masks it has of each present track
  */
-record CvatObject(String label, NavigableMap<Integer, Rle> masks, Set<Integer> silent, Map<Integer, Integer> known) {
+record CvatObject(List<CvatTrack> tracks, NavigableMap<Integer, Rle> masks, Map<Integer, Integer> known) {
     /** What a task does not show at all. */
-    static final CvatObject NOWHERE = new CvatObject("", new TreeMap<>(), Set.of(), Map.of());
+    static final CvatObject NOWHERE = new CvatObject(List.of(), new TreeMap<>(), Map.of());
 
-    static CvatObject of(CvatTrack track, VideoTracks video, KnownTracks present) {
-        CvatObject object = new CvatObject(track.label(), new TreeMap<>(), new HashSet<>(), new HashMap<>());
-        Optional<Known> before = Optional.empty();
-        boolean visible = false;
-        int last = -1;
-        List<Integer> between = new ArrayList<>();
-        for (Map.Entry<Integer, CvatShape> entry : track.shapes().entrySet()) {
-            int frame = entry.getKey();
-            CvatShape shape = entry.getValue();
-            if (!shape.keyframe()) {
-                between.add(frame);
-                continue;
-            }
-            Optional<Known> here = shape.outside() ? Optional.empty() : present.find(frame, shape);
-            if (before.isPresent()
-                    && here.isPresent()
-                    && before.get().track() == here.get().track()) {
-                object.restore(present, here.get().track(), last, frame);
-            } else {
-                object.fill(track, between, video);
-                for (int silent = last + 1; visible && silent < frame; silent++) {
-                    if (!track.shapes().containsKey(silent)) {
-                        object.silent.add(silent);
-                    }
-                }
-            }
-            between.clear();
-            here.ifPresent(mask -> object.known.merge(mask.track(), 1, Integer::sum));
-            if (!shape.outside()) {
-                object.put(
-                        frame,
-                        here.map(Known::mask).orElseGet(() -> shape.area().mask(video.width(), video.height())));
-            }
-            before = here;
-            visible = !shape.outside();
-            last = frame;
-        }
-        object.fill(track, between, video);
-        return object;
-    }
-
-    private void restore(KnownTracks present, int track, int from, int to) {
-        for (TrackMask mask :
-                Objects.requireNonNull(present.tracks().get(track)).masks()) {
-            if (mask.frame() > from && mask.frame() < to) {
-                masks.put(mask.frame(), mask.mask());
-            }
-        }
-    }
-
-    private void fill(CvatTrack track, List<Integer> frames, VideoTracks video) {
-        for (int frame : frames) {
-            CvatShape shape = Objects.requireNonNull(track.shapes().get(frame));
-            if (!shape.outside()) {
-                put(frame, shape.area().mask(video.width(), video.height()));
-            }
-        }
-    }
-
-    /** A shape without a pixel is no mask. */
-    private void put(int frame, Rle mask) {
-        if (mask.area() > 0) {
-            masks.put(frame, mask);
-        }
-    }
+    private static final Comparator<TrackMask> BY_FRAME = Comparator.comparingInt(TrackMask::frame);
 
     /**
-     * Takes another piece of the same object. Where both have a mask, that counts which a person corrected.
-     *
-     * @param before the masks of the object before
+     * The object that some tracks are. They are parts, which add up, or pieces of a track that CVAT cut at the border of two jobs. Where both
+     * pieces show a frame, the one that a person corrected counts.
      */
-    void join(CvatObject piece, Map<Integer, Rle> before) {
-        piece.masks.forEach((frame, mask) ->
-                masks.merge(frame, mask, (here, there) -> Objects.equals(here, before.get(frame)) ? there : here));
-        silent.addAll(piece.silent);
-        piece.known.forEach((track, count) -> known.merge(track, count, Integer::sum));
+    static CvatObject of(List<CvatTrack> group, VideoTracks video, CvatFrames frames, KnownTracks present) {
+        Map<Integer, Integer> known = new TreeMap<>();
+        Set<Rle> untouched = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<NavigableMap<Integer, Rle>> parts = new ArrayList<>();
+        for (CvatTrack track : group) {
+            NavigableMap<Integer, Rle> piece = new TreeMap<>();
+            read(track, video, frames, present, piece::put, (frame, mask) -> {
+                piece.put(frame, mask.mask());
+                untouched.add(mask.mask());
+                known.merge(mask.track(), 1, Integer::sum);
+            });
+            piece.values().removeIf(mask -> mask.area() == 0);
+            BinaryOperator<Rle> corrected = (here, there) -> untouched.contains(here) == untouched.contains(there)
+                    ? union(here, there)
+                    : untouched.contains(here) ? there : here;
+            parts.stream()
+                    .filter(part -> Pieces.fit(part, piece))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            part -> piece.forEach((frame, mask) -> part.merge(frame, mask, corrected)),
+                            () -> parts.add(piece));
+        }
+        NavigableMap<Integer, Rle> masks = new TreeMap<>();
+        parts.forEach(part -> part.forEach((frame, mask) -> masks.merge(frame, mask, CvatObject::union)));
+        return new CvatObject(group, masks, known);
+    }
+
+    private static Rle union(Rle one, Rle other) {
+        return one.equals(other) ? one : Rle.merge(List.of(one, other), false);
+    }
+
+    /** Tells of the mask of a track in each frame: one that was drawn, or one that nobody touched. */
+    private static void read(
+            CvatTrack track,
+            VideoTracks video,
+            CvatFrames frames,
+            KnownTracks present,
+            BiConsumer<Integer, Rle> drawn,
+            BiConsumer<Integer, Known> untouched) {
+        NavigableMap<Integer, CvatShape> shapes = track.shapes();
+        NavigableMap<Integer, Optional<Known>> keyframes = new TreeMap<>();
+        shapes.forEach((frame, shape) -> {
+            if (shape.keyframe() || frame.equals(shapes.firstKey())) {
+                keyframes.put(frame, shape.outside() ? Optional.empty() : present.find(frame, shape));
+            }
+        });
+        keyframes.forEach((frame, here) -> {
+            Map.Entry<Integer, Optional<Known>> next = keyframes.higherEntry(frame);
+            int end = next == null ? Math.max((int) frames.last(), shapes.lastKey()) + 1 : next.getKey();
+            NavigableMap<Integer, CvatShape> span = shapes.subMap(frame, true, end, false);
+            boolean goesOn = next != null && next.getValue().map(Known::track).equals(here.map(Known::track));
+            boolean ends =
+                    next == null || Objects.requireNonNull(shapes.get(end)).outside();
+            // A keyframe goes with a deleted frame, and CVAT repeats the one before it.
+            boolean lostKeyframe = ends && span.size() > 1 && span.size() < Math.floorDiv(end - frame, frames.step());
+            if (here.isPresent() && (goesOn || lostKeyframe)) {
+                int id = here.get().track();
+                List<TrackMask> all = present.masks(here.get());
+                int first = Collections.binarySearch(
+                        all, new TrackMask(frame, here.get().mask(), 0), BY_FRAME);
+                all.subList(first, all.size()).stream()
+                        .takeWhile(mask -> mask.frame() < end)
+                        .forEach(mask -> untouched.accept(mask.frame(), new Known(id, mask.mask())));
+                return;
+            }
+            span.forEach((at, shape) -> {
+                if (at.equals(frame) && here.isPresent()) {
+                    untouched.accept(frame, here.get());
+                } else if (!shape.outside()) {
+                    drawn.accept(at, shape.area().mask(video.width(), video.height()));
+                }
+            });
+        });
+    }
+
+    /** Its class, as far as a person gave one; they all agree. */
+    String label() {
+        return tracks.get(0).label();
+    }
+
+    /** Its layer in the frames where that is not 0; of parts, that of the one in front. */
+    Map<Integer, Integer> layers() {
+        Map<Integer, Integer> layers = new TreeMap<>();
+        for (int frame : masks.keySet()) {
+            before(frame)
+                    .filter(shape -> !shape.getValue().outside())
+                    .mapToInt(shape -> shape.getValue().layer())
+                    .max()
+                    .ifPresent(layer -> layers.put(frame, layer));
+        }
+        layers.values().removeIf(layer -> layer == 0);
+        return layers;
+    }
+
+    /** The last shape of each of its tracks up to a frame. */
+    Stream<Map.Entry<Integer, CvatShape>> before(int frame) {
+        return tracks.stream().flatMap(track -> Stream.ofNullable(track.shapes().floorEntry(frame)));
+    }
+
+    /** Whether it is a track that FlowCut wrote and nobody touched, going by its polygons alone. */
+    boolean looksUntouched() {
+        CvatTrack track = tracks.get(0);
+        return tracks.stream()
+                        .allMatch(piece -> piece.shapes().values().stream()
+                                .allMatch(shape -> !shape.keyframe() || piece.looksUntouched(shape)))
+                && track.group() > 0;
     }
 }

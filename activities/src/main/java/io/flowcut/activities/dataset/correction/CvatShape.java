@@ -3,6 +3,7 @@ package io.flowcut.activities.dataset.correction;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Polygons;
 import io.flowcut.activities.mask.Rle;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,14 +12,20 @@ import java.util.Optional;
  *
  * @param keyframe whether a person or FlowCut drew it; CVAT drew those between
  * @param outside whether the object is not to be seen from here on
+ * @param layer CVAT's z_order: a higher one is in front
  */
-record CvatShape(boolean keyframe, boolean outside, Area area) {
+record CvatShape(boolean keyframe, boolean outside, int layer, Area area) {
     /** Corners of the polygon that stands for an ellipse: less than a tenth of a pixel beside it, up to 500 pixels across. */
     private static final int ELLIPSE = 128;
+
+    private static final double ROUNDING = 0.0051;
 
     /** What a shape covers. */
     sealed interface Area {
         Rle mask(int width, int height);
+
+        /** The same on frames that are so many times as wide and as high. */
+        Area scaled(double x, double y);
     }
 
     /** @param corners x and y of each corner in turn */
@@ -27,35 +34,67 @@ record CvatShape(boolean keyframe, boolean outside, Area area) {
         public Rle mask(int width, int height) {
             return Polygons.rasterize(List.of(corners), width, height);
         }
+
+        /** {@inheritDoc} CVAT keeps two decimals; a corner that only this rounding moved off FlowCut's half pixels goes back there. */
+        @Override
+        public Area scaled(double x, double y) {
+            double[] scaled = new double[corners.length];
+            for (int i = 0; i < scaled.length; i++) {
+                double factor = i % 2 == 0 ? x : y;
+                double exact = corners[i] * factor;
+                double half = Math.round(2 * exact) / 2.0;
+                scaled[i] = Math.abs(exact - half) <= ROUNDING * factor ? half : exact;
+            }
+            return new Polygon(scaled);
+        }
+
+        /** Whether it is as FlowCut writes them, with corners on the middles of pixel edges. Hardly a corner that a person moved lies there. */
+        boolean isOnHalfPixels() {
+            return Arrays.stream(corners).allMatch(corner -> 2 * corner == Math.rint(2 * corner))
+                    && Arrays.stream(corners).anyMatch(corner -> corner != Math.rint(corner));
+        }
     }
 
     /**
      * What was painted with the brush.
      *
      * @param counts pixels along the rows of the box: outside first, then inside and outside in turn
+     * @param scaleX how many pixels of the video one of the box is wide
+     * @param scaleY the same for its height
      */
-    record Brush(int left, int top, int columns, int rows, int[] counts) implements Area {
+    record Brush(int left, int top, int columns, int rows, int[] counts, double scaleX, double scaleY) implements Area {
         @Override
         public Rle mask(int width, int height) {
-            BinaryMask mask = BinaryMask.empty(width, height);
+            BinaryMask mask = BinaryMask.empty((int) Math.round(width / scaleX), (int) Math.round(height / scaleY));
             long at = 0;
             for (int i = 0; i < counts.length; i++) {
                 for (long end = at + counts[i]; at < end; at++) {
                     long x = left + at % columns;
                     long y = top + at / columns;
-                    if (i % 2 == 1 && x < width && y < height) {
-                        mask.pixels()[(int) (y * width + x)] = 1;
+                    if (i % 2 == 1 && x < mask.width() && y < mask.height()) {
+                        mask.pixels()[(int) (y * mask.width() + x)] = 1;
                     }
                 }
             }
-            return Rle.encode(mask);
+            return Rle.encode(mask).resized(width, height);
         }
+
+        @Override
+        public Area scaled(double x, double y) {
+            return new Brush(left, top, columns, rows, counts, scaleX * x, scaleY * y);
+        }
+    }
+
+    CvatShape scaled(double x, double y) {
+        return new CvatShape(keyframe, outside, layer, area.scaled(x, y));
     }
 
     /** The shape that an element is; empty for a kind that covers no area, such as points, and for one not known. */
     static Optional<CvatShape> read(CvatElement element) {
+        int layer = element.find("z_order").isPresent() ? (int) element.coordinate("z_order") : 0;
         return area(element)
-                .map(area -> new CvatShape(element.flag("keyframe", true), element.flag("outside", false), area));
+                .map(area ->
+                        new CvatShape(element.flag("keyframe", true), element.flag("outside", false), layer, area));
     }
 
     private static Optional<Area> area(CvatElement element) {
@@ -133,6 +172,6 @@ record CvatShape(boolean keyframe, boolean outside, Area area) {
         if (pixels != (long) columns * rows || pixels > Integer.MAX_VALUE) {
             throw element.broken("rle: " + pixels + " pixels, but the mask is " + columns + "x" + rows);
         }
-        return new Brush(element.whole("left"), element.whole("top"), columns, rows, counts);
+        return new Brush(element.whole("left"), element.whole("top"), columns, rows, counts, 1, 1);
     }
 }

@@ -10,40 +10,88 @@ import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The present tracks of a video, and the polygons that export writes of them, by which untouched masks are known again. */
 final class KnownTracks {
-    /** So many shapes of a task tell whether it shows a video. */
-    private static final int ENOUGH = 50;
+    /** So many keyframes of a track tell whether it is of a video. */
+    private static final int ENOUGH = 16;
 
-    /** A mask that was exported. */
+    /**
+     * A mask that was exported.
+     *
+     * @param track its number; below 0 for one that an earlier import removed, which further exports of the same task may still show
+     * @param mask all of it, also where a higher layer hides it
+     */
     record Known(int track, Rle mask) {}
 
+    /** What a task had of a mask: all of it, or what was visible when it was exported. */
+    private record Exported(Known known, Rle shown) {}
+
+    private final VideoTracks video;
+    private final List<List<TrackMask>> removed;
     private final Map<Integer, Track> tracks = new TreeMap<>();
-    private final Map<Integer, List<Known>> masks = new HashMap<>();
+    private final Map<Integer, List<Exported>> masks = new HashMap<>();
+    private final Map<Integer, Set<Integer>> hidden = new HashMap<>();
     /** By frame and polygon; outlines are made for the frames that are asked for. */
     private final Map<Integer, Map<String, Known>> polygons = new HashMap<>();
 
-    KnownTracks(VideoTracks video) {
+    /** @param video with the corrections merged into it */
+    KnownTracks(VideoTracks video, Corrections corrections) {
+        this.video = video;
+        Map<Integer, Map<Integer, Rle>> visible = new HashMap<>();
+        corrections.visible(video.tracks()).forEach(track -> visible.put(track.id(), Pieces.byFrame(track.masks())));
+        removed = corrections.removed();
+        for (int i = 0; i < removed.size(); i++) {
+            for (TrackMask mask : removed.get(i)) {
+                add(mask.frame(), new Known(-1 - i, mask.mask()), mask.mask());
+            }
+        }
         for (Track track : video.tracks()) {
             tracks.put(track.id(), track);
             for (TrackMask mask : track.masks()) {
-                if (mask.mask().area() == 0) {
-                    continue;
+                Known known = new Known(track.id(), mask.mask());
+                add(mask.frame(), known, mask.mask());
+                Rle seen = visible.getOrDefault(track.id(), Map.of()).get(mask.frame());
+                if (seen == null) {
+                    hidden.computeIfAbsent(track.id(), id -> new HashSet<>()).add(mask.frame());
+                } else if (!seen.equals(mask.mask())) {
+                    add(mask.frame(), known, seen);
                 }
-                masks.computeIfAbsent(mask.frame(), frame -> new ArrayList<>()).add(new Known(track.id(), mask.mask()));
             }
         }
+    }
+
+    private void add(int frame, Known known, Rle shown) {
+        if (shown.area() > 0) {
+            masks.computeIfAbsent(frame, first -> new ArrayList<>()).add(new Exported(known, shown));
+        }
+    }
+
+    /** All masks of the track of a known one. */
+    List<TrackMask> masks(Known known) {
+        return known.track() < 0
+                ? removed.get(-1 - known.track())
+                : Objects.requireNonNull(tracks.get(known.track())).masks();
     }
 
     /** By number. */
     Map<Integer, Track> tracks() {
         return tracks;
+    }
+
+    /** Whether higher layers hide all of a mask, so that no export has it. */
+    boolean isHidden(int track, int frame) {
+        return hidden.getOrDefault(track, Set.of()).contains(frame);
     }
 
     /** The mask that a shape stands for when nobody touched it. */
@@ -56,32 +104,59 @@ final class KnownTracks {
 
     private Map<String, Known> outlines(int frame) {
         Map<String, Known> outlines = new HashMap<>();
-        for (Known known : masks.getOrDefault(frame, List.of())) {
-            outlines.put(CvatExport.points(Outline.of(known.mask())), known);
+        for (Exported mask : masks.getOrDefault(frame, List.of())) {
+            outlines.put(CvatExport.points(Outline.of(mask.shown())), mask.known());
         }
         return outlines;
     }
 
-    /** Whether a task has polygons of these tracks. */
+    /**
+     * How well the numbered polygons of a task lie on these tracks, as their mean IoU with the nearest mask: about 1 for an export of them, and
+     * not much less for other labels of the same video. Empty where the task has none.
+     */
+    OptionalDouble agreement(CvatTask task) {
+        return numbered(task)
+                .flatMap(track -> keyframes(track).limit(ENOUGH))
+                .mapToDouble(shape -> {
+                    Rle drawn = shape.getValue().area().mask(video.width(), video.height());
+                    return masks.getOrDefault(shape.getKey(), List.of()).stream()
+                            .mapToDouble(mask -> mask.shown().iou(drawn))
+                            .max()
+                            .orElse(0);
+                })
+                .average();
+    }
+
+    /** Whether a task was made of these very tracks: one of its own has their polygons, and no more that FlowCut wrote of other labels. */
     boolean areIn(CvatTask task) {
-        return ours(task)
-                .flatMap(track -> track.shapes().entrySet().stream())
-                .limit(ENOUGH)
-                .anyMatch(shape -> find(shape.getKey(), shape.getValue()).isPresent());
+        return task.tracks().stream().anyMatch(track -> {
+            Map<Boolean, List<Map.Entry<Integer, CvatShape>>> known = keyframes(track)
+                    .collect(Collectors.partitioningBy(
+                            shape -> find(shape.getKey(), shape.getValue()).isPresent()));
+            long others = Objects.requireNonNull(known.get(false)).stream()
+                    .filter(shape -> track.looksUntouched(shape.getValue()))
+                    .count();
+            return Objects.requireNonNull(known.get(true)).size() >= Math.max(1, others);
+        });
     }
 
-    /** Whether a task has polygons with the numbers of these tracks, but none of theirs. */
+    /** Whether a task has FlowCut's numbers, but is of other labels: of another video, or from before it was labelled again. */
     boolean areForeignTo(CvatTask task) {
-        return ours(task).findAny().isPresent()
-                && ours(task)
-                        .flatMap(track -> track.shapes().entrySet().stream())
-                        .noneMatch(
-                                shape -> find(shape.getKey(), shape.getValue()).isPresent());
+        return numbered(task).findAny().isPresent() && !areIn(task);
     }
 
-    private Stream<CvatTrack> ours(CvatTask task) {
+    /** The tracks of a task that FlowCut wrote; parts that a person drew and grouped have a number too, but other corners. */
+    private Stream<CvatTrack> numbered(CvatTask task) {
         return task.tracks().stream()
-                .filter(track -> tracks.containsKey(track.group()))
-                .filter(track -> track.shapes().values().stream().anyMatch(shape -> shape.area() instanceof Polygon));
+                .filter(track -> track.group() > 0)
+                .filter(track -> keyframes(track)
+                        .anyMatch(shape ->
+                                shape.getValue().area() instanceof Polygon polygon && polygon.isOnHalfPixels()));
+    }
+
+    private static Stream<Map.Entry<Integer, CvatShape>> keyframes(CvatTrack track) {
+        return track.shapes().entrySet().stream()
+                .filter(shape ->
+                        shape.getValue().keyframe() && !shape.getValue().outside());
     }
 }

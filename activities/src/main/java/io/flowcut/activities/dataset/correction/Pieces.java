@@ -1,8 +1,13 @@
 package io.flowcut.activities.dataset.correction;
 
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.TrackMask;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** CVAT cuts a track where one job ends and the next begins. Both jobs may show the frames around the border. */
 final class Pieces {
@@ -10,6 +15,11 @@ final class Pieces {
     static final double SAME_OBJECT = 0.5;
 
     private Pieces() {}
+
+    static NavigableMap<Integer, Rle> byFrame(List<TrackMask> masks) {
+        return masks.stream()
+                .collect(Collectors.toMap(TrackMask::frame, TrackMask::mask, (one, other) -> one, TreeMap::new));
+    }
 
     /** Whether masks can be pieces of one track: they share no frame, or match in those that they share. */
     static boolean fit(Map<Integer, Rle> some, Map<Integer, Rle> others) {

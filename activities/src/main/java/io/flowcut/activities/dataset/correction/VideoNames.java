@@ -3,9 +3,9 @@ package io.flowcut.activities.dataset.correction;
 import io.flowcut.activities.storage.SpelledPath;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /** Finds videos by what people call them: their id or the name of their file, with its ending or without. */
 public final class VideoNames {
@@ -17,32 +17,40 @@ public final class VideoNames {
     }
 
     /**
-     * The id of a video that has one of some names, alone.
+     * The ids of the videos that have one of some names: a single one where any name tells it, else all that share the surest.
      *
      * @param names the surest first
      */
-    public Optional<String> find(List<String> names) {
+    public List<String> find(List<String> names) {
+        List<String> shared = List.of();
         for (String one : names) {
             String name = SpelledPath.composed(one);
-            Optional<String> found = only((id, file) -> file.equals(name))
-                    .or(() -> only((id, file) -> id.equals(name)))
-                    .or(() -> only((id, file) -> id.equals(stem(name))))
-                    .or(() -> only(
-                            (id, file) -> stem(file).equals(name) || stem(file).equals(stem(name))));
-            if (found.isPresent()) {
+            List<String> ofFile = all((id, file) -> file.equals(name));
+            // The file cam.mp4 of several folders is not the one among them that has the id cam.
+            List<String> found = !ofFile.isEmpty()
+                    ? ofFile
+                    : Stream.<BiPredicate<String, String>>of(
+                                    (id, file) -> id.equals(name),
+                                    (id, file) -> stem(file).equals(name)
+                                            || stem(file).equals(stem(name)),
+                                    (id, file) -> id.equals(stem(name)))
+                            .map(this::all)
+                            .filter(ids -> !ids.isEmpty())
+                            .findFirst()
+                            .orElse(List.of());
+            if (found.size() == 1) {
                 return found;
             }
+            shared = shared.isEmpty() ? found : shared;
         }
-        return Optional.empty();
+        return shared;
     }
 
-    private Optional<String> only(BiPredicate<String, String> test) {
-        List<String> ids = files.entrySet().stream()
+    private List<String> all(BiPredicate<String, String> test) {
+        return files.entrySet().stream()
                 .filter(video -> test.test(video.getKey(), video.getValue()))
                 .map(Map.Entry::getKey)
-                .limit(2)
                 .toList();
-        return ids.size() == 1 ? Optional.of(ids.get(0)) : Optional.empty();
     }
 
     private static String stem(String name) {

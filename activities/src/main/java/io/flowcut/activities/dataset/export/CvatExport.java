@@ -13,11 +13,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -57,7 +55,9 @@ public final class CvatExport {
         dataset.tracks(video, tracks::add);
         List<String> labels =
                 tracks.stream().map(track -> classes.get(track.category())).toList();
-        write(video, tracks, labels, "", output, file);
+        List<String> all =
+                dataset.categories().stream().map(VisFile.Category::name).toList();
+        write(video, tracks, labels, all, "", output, file);
         return tracks.size();
     }
 
@@ -65,19 +65,21 @@ public final class CvatExport {
      * Writes some tracks.
      *
      * @param labels the label of each
+     * @param labelList the labels that the task needs, in order
      * @param notes what a person should read, for a file beside the annotations; empty: there is none
      */
     public void write(
             LabelledVideo video,
             List<LabelledTrack> tracks,
             List<String> labels,
+            List<String> labelList,
             String notes,
             OutputFolder output,
             String file) {
         try (FileSystem.Draft draft = output.stage(file)) {
             try (ZipOutputStream zip = new ZipOutputStream(draft.stream())) {
                 zip.putNextEntry(entry(FILE));
-                writeXml(video, tracks, labels, zip);
+                writeXml(video, tracks, labels, labelList, zip);
                 if (!notes.isEmpty()) {
                     zip.putNextEntry(entry("notes.txt"));
                     zip.write(notes.getBytes(StandardCharsets.UTF_8));
@@ -95,7 +97,12 @@ public final class CvatExport {
         return entry;
     }
 
-    private void writeXml(LabelledVideo video, List<LabelledTrack> tracks, List<String> labels, OutputStream out)
+    private void writeXml(
+            LabelledVideo video,
+            List<LabelledTrack> tracks,
+            List<String> labels,
+            List<String> labelList,
+            OutputStream out)
             throws XMLStreamException {
         XMLStreamWriter xml = XMLOutputFactory.newFactory().createXMLStreamWriter(out, "UTF-8");
         xml.writeStartDocument("UTF-8", "1.0");
@@ -109,8 +116,7 @@ public final class CvatExport {
         element(xml, "start_frame", 0);
         element(xml, "stop_frame", video.frames() - 1);
         xml.writeStartElement("labels");
-        Set<String> distinct = new LinkedHashSet<>(labels);
-        for (String label : distinct) {
+        for (String label : labelList) {
             xml.writeStartElement("label");
             element(xml, "name", label);
             xml.writeEmptyElement("attributes");

@@ -9,17 +9,21 @@ import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.storage.Sha256;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * A segmentation dataset as Ultralytics trains on it: data.yaml, {@code images/train/VIDEO_FRAME.jpg} and a line of text for each
  * object in {@code labels/train/VIDEO_FRAME.txt}: its class and one polygon in parts of width and height. All frames of a video are on
- * one side of the split; a single video is on both.
+ * one side of the split, and so are all copies of it; a single video is on both.
  */
 public final class YoloExport {
     private static final double VAL_SHARE = 0.2;
@@ -38,11 +42,7 @@ public final class YoloExport {
         List<Integer> classes =
                 dataset.categories().stream().map(VisFile.Category::id).toList();
         List<LabelledVideo> videos = dataset.videos();
-        // By their names' hashes: a further video moves hardly any other one to the other side.
-        Set<LabelledVideo> validation = videos.stream()
-                .sorted(Comparator.comparing(video -> Sha256.of(video.name().getBytes(StandardCharsets.UTF_8))))
-                .limit(videos.size() < 2 ? 0 : Math.max(1, Math.round(VAL_SHARE * videos.size())))
-                .collect(Collectors.toSet());
+        Set<LabelledVideo> validation = validation(dataset);
         long objects = 0;
         for (LabelledVideo video : videos) {
             objects += write(dataset, video, classes, validation.contains(video) ? "val" : "train", output);
@@ -60,6 +60,37 @@ public final class YoloExport {
         }
         output.write("data.yaml", yaml.toString().getBytes(StandardCharsets.UTF_8));
         return objects;
+    }
+
+    private Set<LabelledVideo> validation(LabelledDataset dataset) {
+        Map<String, String> contents = new HashMap<>();
+        Map<String, List<LabelledVideo>> copies = new HashMap<>();
+        for (LabelledVideo video : dataset.videos()) {
+            // Segments of one video are videos of their own in a training dataset, but their frames share a folder.
+            String first = dataset.frameNames(video).get(0);
+            String folder = first.contains("/") ? first.substring(0, first.lastIndexOf('/')) : "/" + video.name();
+            String content = contents.computeIfAbsent(folder, unknown -> content(video));
+            copies.computeIfAbsent(content, unknown -> new ArrayList<>()).add(video);
+        }
+        // By their names' hashes: a further video moves hardly any other one to the other side.
+        return copies.values().stream()
+                .sorted(Comparator.comparing(same -> Sha256.of(
+                        Collections.min(same.stream().map(LabelledVideo::name).toList())
+                                .getBytes(StandardCharsets.UTF_8))))
+                .limit(copies.size() < 2 ? 0 : Math.max(1, Math.round(VAL_SHARE * copies.size())))
+                .flatMap(List::stream)
+                .collect(Collectors.toSet());
+    }
+
+    /** A digest of three frames; that of the file would miss a copy in another container, or with other tags. */
+    private String content(LabelledVideo video) {
+        Sha256 digest = new Sha256();
+        try (DatasetPictures.Frames frames = pictures.open(video)) {
+            for (int frame : List.of(0, video.frames() / 2, video.frames() - 1)) {
+                digest.bytes(DatasetPictures.jpeg(frames.read(frame)));
+            }
+        }
+        return digest.hex();
     }
 
     private long write(

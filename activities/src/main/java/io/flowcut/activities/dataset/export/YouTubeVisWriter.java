@@ -16,7 +16,6 @@ import io.flowcut.activities.matching.TrackMask;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,19 +155,18 @@ public final class YouTubeVisWriter implements AutoCloseable {
      * @param length number of frames of the video; the frames of the track's masks lie below
      */
     public void annotation(long videoId, int length, Track track) throws IOException {
-        annotation(videoId, length, track, Optional.empty());
+        annotation(videoId, length, track, VisFile.FOREGROUND.id(), false);
     }
 
     /**
      * Appends an object of a video that was written before.
      *
-     * @param checked category that a person gave it; empty when no person checked it
+     * @param checked whether a person checked it
      */
-    public void annotation(long videoId, int length, Track track, Optional<Integer> checked) throws IOException {
+    public void annotation(long videoId, int length, Track track, int category, boolean checked) throws IOException {
         Rle first = track.masks().get(0).mask();
-        int category = checked.orElse(VisFile.FOREGROUND.id());
         LabelledTrack labelled = new LabelledTrack(track.id(), category, track.score(), false, track.masks());
-        annotation(videoId, length, first.width(), first.height(), labelled, checked.isPresent() ? true : null);
+        annotation(videoId, length, first.width(), first.height(), labelled, checked ? true : null);
     }
 
     /** Appends an object of any dataset. */

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Writes what a training made into its output folder: {@code model/} (what prediction loads), {@code curves/round-N.csv}
@@ -29,6 +30,7 @@ import java.util.TreeSet;
  */
 public final class ModelPublisher {
     private static final int FORMAT_VERSION = 1;
+    private static final String SUMMARY = "training.json";
 
     private static final long LARGEST_CHECKPOINT = 1_000_000_000;
 
@@ -41,9 +43,9 @@ public final class ModelPublisher {
     /** Writes everything; returns the URI of the model's folder. */
     public String publish(PublishRequest request, OutputFolder output) {
         RoundResult best = request.rounds().get(request.best() - 1);
-        for (StoredFile file : new StoredFolder(store).files(best.model().files())) {
-            copy(file, output, "model/" + file.name());
-        }
+        // It goes first and comes last: what lies beside it belongs to it.
+        output.delete(SUMMARY);
+        copy(new StoredFolder(store).files(best.model().files()), output, "model");
         for (RoundResult round : request.rounds()) {
             List<Curve.Point> points = Curve.of(store, Optional.of(round.curve()), round.last());
             String name = "round-" + round.round();
@@ -56,10 +58,10 @@ public final class ModelPublisher {
                     .flatMap(Validation::samples)
                     .ifPresent(samples -> output.write("samples/" + name + ".png", store.read(samples)));
             output.write("checkpoints/" + name + ".json", store.read(round.curve()));
-            writeCheckpoint(round, output, "checkpoints/" + name + "/");
+            writeCheckpoint(round, output, "checkpoints/" + name);
         }
         output.write("config.json", json(request.config()));
-        output.write("training.json", summary(request));
+        output.write(SUMMARY, summary(request));
         return request.output() + "model/";
     }
 
@@ -67,11 +69,14 @@ public final class ModelPublisher {
     private void writeCheckpoint(RoundResult round, OutputFolder output, String folder) {
         List<StoredFile> files = Checkpoints.read(store, round.curve()).files();
         long bytes = files.stream().mapToLong(file -> file.artifact().size()).sum();
-        if (bytes <= LARGEST_CHECKPOINT) {
-            for (StoredFile file : files) {
-                copy(file, output, folder + file.name());
-            }
-        }
+        copy(bytes <= LARGEST_CHECKPOINT ? files : List.of(), output, folder);
+    }
+
+    /** Writes a folder; no file of an earlier training stays in it. */
+    private void copy(List<StoredFile> files, OutputFolder output, String folder) {
+        output.tidy(folder);
+        files.forEach(file -> copy(file, output, folder + "/" + file.name()));
+        output.keepOnly(folder, files.stream().map(StoredFile::name).collect(Collectors.toSet()));
     }
 
     private void copy(StoredFile file, OutputFolder output, String path) {

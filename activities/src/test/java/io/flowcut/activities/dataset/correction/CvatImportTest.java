@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.activities.dataset.correction.Corrections.CheckedTrack;
+import io.flowcut.activities.dataset.export.CvatExport;
+import io.flowcut.activities.mask.Outline;
 import io.flowcut.activities.mask.Polygons;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
@@ -16,10 +18,14 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -125,8 +131,10 @@ class CvatImportTest {
                         UPPER.masks().get(1),
                         new TrackMask(4, box(0, 0, 9, 9), 1),
                         UPPER.masks().get(7)));
-        CvatImport.Result result =
-                compare(new CvatXml().task("task", 1, "clip", "", 5, 1, 3).track(moved, ALL));
+        CvatImport.Result result = compare(new CvatXml()
+                .task("task", 1, "clip", "", 5, 1, 3)
+                .track(moved, ALL)
+                .outside(10));
         assertThat(List.of(result.corrected(), result.added(), result.deleted()))
                 .containsExactly(2, 0, 0);
         Map<Integer, Rle> masks = masks(result, 1);
@@ -177,26 +185,206 @@ class CvatImportTest {
         List<TrackMask> masks = LOWER.masks().stream()
                 .map(mask -> new TrackMask(mask.frame(), box(mask.frame(), 27, mask.frame() + 21, 40), 1))
                 .toList();
-        CvatXml xml = task().track(new Track(1, 1, masks), ALL);
-        assertThatThrownBy(() -> compare(xml)).hasMessageContaining("has none of the polygons");
-        CvatImport file = read(xml);
-        CvatImport.Result result = file.compare(file.tasks().get(0), VIDEO, Corrections.NONE, true);
+        CvatImport.Result result = compare(task().track(new Track(1, 1, masks), ALL));
         assertThat(List.of(result.corrected(), result.added(), result.deleted()))
                 .containsExactly(1, 0, 0);
         assertThat(masks(result, 1)).hasSize(FRAMES).containsEntry(0, box(0, 4, 20, 16));
         assertThat(masks(result, 2).get(0).iou(masks.get(0).mask())).isBetween(0.9, 1.0);
     }
 
+    /** The name is right, but the camera gave it to the video of another day too. */
     @Test
-    void objectsThatAPersonGroupedStayApart() throws IOException {
-        String other = shape("box", 5, "xtl=\"40\" ytl=\"20\" xbr=\"50\" ybr=\"30\"");
-        CvatXml grouped = task().track(UPPER, ALL).track(LOWER, ALL).raw("label=\"a\" group_id=\"1\"", other);
-        assertThat(compare(grouped).added()).isEqualTo(1);
+    void aTaskWhoseTracksAreNotThoseOfTheVideoIsRefusedUnlessTheUserNamesTheVideo() throws IOException {
+        CvatXml xml = task().track(moving(1, 16), ALL);
+        assertThatThrownBy(() -> compare(xml)).hasMessageContaining("has none of the polygons");
+        CvatImport file = read(xml);
+        assertThat(file.compare(file.tasks().get(0), VIDEO, Corrections.NONE, true)
+                        .added())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void untouchedTracksOfEarlierLabelsAreNotTakenForCorrections() throws IOException {
+        // One frame of the first track happens to be as it is today.
+        List<TrackMask> earlier = new ArrayList<>(moving(1, 5).masks());
+        earlier.set(3, UPPER.masks().get(3));
+        CvatImport.Result result = compare(task().track(new Track(1, 1, earlier), ALL)
+                .uploaded()
+                .track(moving(2, 29), ALL)
+                .uploaded()
+                .raw("label=\"object\"", drawn(3, 50, 0, 60, 10, 0)));
+        assertThat(List.of(result.corrected(), result.added(), result.deleted(), result.outdated()))
+                .containsExactly(0, 1, 0, 2);
+        assertThat(masks(result, 1)).isEqualTo(Pieces.byFrame(UPPER.masks()));
+    }
+
+    private static String drawn(int frame, int left, int top, int right, int bottom, int layer) {
+        return shape("box", frame, "xtl=\"%d\" ytl=\"%d\" xbr=\"%d\" ybr=\"%d\"".formatted(left, top, right, bottom))
+                .replace("z_order=\"0\"", "z_order=\"" + layer + "\"");
+    }
+
+    private static List<Integer> counts(CvatImport.Result result) {
+        return List.of(result.corrected(), result.added(), result.deleted());
+    }
+
+    /** Imports a task into the labels that an earlier import left. */
+    private CvatImport.Result again(CvatXml xml, CvatImport.Result earlier) throws IOException {
+        Corrections corrections = earlier.corrections().orElseThrow();
+        CvatImport file = read(xml);
+        VideoTracks present = new VideoTracks("clip", FRAMES, 64, 48, corrections.merge(VIDEO.tracks()));
+        return file.compare(file.tasks().get(0), present, corrections, false);
+    }
+
+    @Test
+    void partsThatAPersonGroupedAreOneObject() throws IOException {
+        CvatXml drawn = task().track(UPPER, ALL)
+                .track(LOWER, ALL)
+                .raw("label=\"object\" group_id=\"3\"", drawn(5, 40, 0, 50, 10, 0) + drawn(6, 40, 0, 50, 10, 0))
+                .raw("label=\"object\" group_id=\"3\"", drawn(5, 52, 0, 62, 10, 0))
+                .raw("label=\"object\" group_id=\"3\"", drawn(6, 41, 0, 51, 10, 0));
+        CvatImport.Result result = compare(drawn);
+        assertThat(counts(result)).containsExactly(0, 1, 0);
+        assertThat(masks(result, 3).get(5).area()).isEqualTo(200);
+        assertThat(masks(result, 3).get(6).area()).isEqualTo(110);
+
         // CVAT gives those that are grouped a number of its own.
-        Track first = new Track(9, 1, UPPER.masks());
-        Track second = new Track(9, 1, LOWER.masks());
-        assertThat(compare(task().track(first, ALL).track(second, ALL)).corrections())
-                .isEmpty();
+        CvatXml both = task().track(new Track(9, 1, UPPER.masks()), ALL).track(new Track(9, 1, LOWER.masks()), ALL);
+        result = compare(both);
+        assertThat(counts(result)).containsExactly(1, 0, 1);
+        assertThat(masks(result, 1).values()).hasSize(FRAMES).allMatch(mask -> mask.area() == 2 * 240);
+        assertThat(again(both, result).corrections()).isEmpty();
+    }
+
+    @Test
+    void aGroupThatWasDrawnInAnEmptyTaskIsNotTakenForAnotherVideo() throws IOException {
+        String left = shape("polygon", 5, "points=\"40.12,0.00;50.12,0.00;50.12,10.00;40.12,10.00\"");
+        String right = shape("polygon", 5, "points=\"52.00,0.00;62.00,0.00;62.00,10.00;52.00,10.00\"");
+        String group = "label=\"object\" group_id=\"1\"";
+        CvatImport.Result result =
+                compare(task().raw(group, left).outside(6).raw(group, right).outside(6));
+        assertThat(result.corrections().orElseThrow().apply(VIDEO.tracks()))
+                .singleElement()
+                .satisfies(track -> assertThat(track.masks())
+                        .singleElement()
+                        .satisfies(mask -> assertThat(mask.mask().area()).isEqualTo(200)));
+    }
+
+    @Test
+    void groupedObjectsOfDifferentClassesStayApart() throws IOException {
+        CvatXml grouped = task().raw("label=\"hat\" group_id=\"1\"", drawn(5, 40, 20, 50, 30, 0))
+                .track(UPPER, ALL)
+                .track(LOWER, ALL);
+        assertThat(counts(compare(grouped))).containsExactly(0, 1, 0);
+    }
+
+    @Test
+    void aHigherLayerHidesALowerOneAndWhatItHidesDoesNotCountAsChecked() throws IOException {
+        CvatXml xml = task().track(UPPER, ALL)
+                .track(LOWER, ALL)
+                .raw("label=\"object\"", drawn(0, 10, 0, 64, 20, 2) + drawn(1, 0, 0, 64, 20, 2))
+                .raw("label=\"object\"", drawn(0, 50, 10, 60, 30, 1))
+                .raw("label=\"object\"", drawn(0, 10, 30, 30, 40, -1));
+        CvatImport.Result result = compare(xml);
+        assertThat(counts(result)).containsExactly(0, 3, 0);
+        assertThat(masks(result, 1))
+                .containsEntry(0, box(0, 4, 10, 16))
+                .doesNotContainKey(1)
+                .hasSize(FRAMES - 1);
+        assertThat(masks(result, 2)).isEqualTo(Pieces.byFrame(LOWER.masks()));
+        assertThat(masks(result, 3).get(0)).isEqualTo(box(10, 0, 64, 20));
+        assertThat(masks(result, 4).get(0)).isEqualTo(box(50, 20, 60, 30));
+        assertThat(masks(result, 5).get(0)).isEqualTo(box(20, 30, 30, 40));
+
+        assertThat(again(xml, result).corrections()).isEmpty();
+        // An export has what is visible, all on layer 0.
+        CvatXml exported = task();
+        for (Track track : result.corrections().orElseThrow().apply(VIDEO.tracks())) {
+            exported.track(track, ALL);
+            if (track.id() == 1) {
+                exported.outside(1);
+            }
+        }
+        assertThat(again(exported, result).corrections()).isEmpty();
+    }
+
+    @Test
+    void aTrackOfFlowCutThatIsBroughtToTheFrontHidesWhatIsDrawnBehindIt() throws IOException {
+        CvatImport.Result result = compare(task().track(UPPER, ALL)
+                .edit(track -> track.replace("z_order=\"0\"", "z_order=\"1\""))
+                .track(LOWER, ALL)
+                .raw("label=\"object\"", drawn(0, 15, 4, 25, 16, 0)));
+        assertThat(counts(result)).containsExactly(1, 1, 0);
+        assertThat(masks(result, 1)).isEqualTo(Pieces.byFrame(UPPER.masks()));
+        assertThat(masks(result, 3).get(0)).isEqualTo(box(20, 4, 25, 16));
+    }
+
+    @Test
+    void framesThatWereDeletedInCvatKeepTheirMasksWhereverTheyLie() throws IOException {
+        for (Set<Integer> deleted : List.of(Set.of(15), Set.of(0, 1), Set.of(5, 6, 7, 14, 15), Set.of(0, 8, 15))) {
+            IntPredicate shown = frame -> !deleted.contains(frame);
+            assertThat(compare(task().track(UPPER, shown).track(LOWER, shown)).corrections())
+                    .as("%s", deleted)
+                    .isEmpty();
+            CvatImport.Result result = compare(task().track(UPPER, shown).uploaded());
+            assertThat(counts(result)).as("%s", deleted).containsExactly(0, 0, 1);
+        }
+    }
+
+    /** CVAT drops the keyframe with its frame, and repeats the one before up to the end of the task. */
+    @Test
+    void aTrackWhoseLastKeyframeWasOnADeletedFrameIsAsItWas() throws IOException {
+        String last =
+                "points=\"" + CvatExport.points(Outline.of(UPPER.masks().get(12).mask())) + "\"";
+        String repeated =
+                (shape("polygon", 13, last) + shape("polygon", 14, last)).replace("keyframe=\"1\"", "keyframe=\"0\"");
+        CvatXml xml = task().track(UPPER, frame -> frame % 4 == 0)
+                .edit(track -> track.replace("</track>", repeated + "</track>"))
+                .track(LOWER, frame -> frame < 15);
+        assertThat(compare(xml).corrections()).isEmpty();
+    }
+
+    @Test
+    void aPersonEndsATrackByAnOutsideShapeAndMakesItBeginLaterByRemovingKeyframes() throws IOException {
+        CvatImport.Result result =
+                compare(task().track(UPPER, frame -> frame < 15).outside(15).track(LOWER, frame -> frame > 1));
+        assertThat(counts(result)).containsExactly(2, 0, 0);
+        assertThat(masks(result, 1)).hasSize(15).doesNotContainKey(15);
+        assertThat(masks(result, 2)).hasSize(14).doesNotContainKeys(0, 1);
+        assertThat(masks(compare(task().track(LOWER, frame -> frame > 1)), 2)).hasSize(14);
+    }
+
+    @Test
+    void correctionsOnASmallerCopyAreScaledAndUntouchedTracksStayExact() throws IOException {
+        UnaryOperator<String> smaller = track -> Pattern.compile("\\d+\\.\\d\\d")
+                .matcher(track)
+                .replaceAll(number -> String.format(Locale.ROOT, "%.2f", Double.parseDouble(number.group()) * 3 / 8));
+        CvatXml xml = task().size(24, 18)
+                .track(UPPER, ALL)
+                .edit(smaller)
+                .track(LOWER, ALL)
+                .edit(smaller)
+                .raw("label=\"object\"", drawn(3, 15, 3, 21, 9, 0))
+                .raw(
+                        "label=\"object\"",
+                        shape("mask", 3, "rle=\"0, 9\" left=\"18\" top=\"12\" width=\"3\" height=\"3\""));
+        CvatImport.Result result = compare(xml);
+        assertThat(counts(result)).containsExactly(0, 2, 0);
+        assertThat(masks(result, 3).get(3)).isEqualTo(box(40, 8, 56, 24));
+        assertThat(masks(result, 4).get(3)).isEqualTo(box(48, 32, 56, 40));
+        assertThatThrownBy(() -> compare(task().size(48, 64).track(UPPER, ALL)))
+                .hasMessageContaining("has 48x64 pixels, but clip has 64x48");
+    }
+
+    @Test
+    void classesAreNumberedByTheLabelListAndKeepTheirNumbers() {
+        ClassList first = ClassList.NONE.following(List.of("zebra", "unused", "ant"));
+        assertThat(first.classes()).containsExactly("zebra", "unused", "ant", "object");
+        assertThat(first.following(List.of("object", "ant")).classes()).isEqualTo(first.classes());
+        assertThat(first.following(List.of("bee", "ant")).classes())
+                .containsExactly("zebra", "unused", "ant", "object", "bee");
+        // The project got a further label: a batch that begins with this list has the same numbers.
+        List<String> longer = List.of("zebra", "unused", "ant", "bee");
+        assertThat(first.following(longer)).isEqualTo(ClassList.NONE.following(longer));
     }
 
     @Test
@@ -227,11 +415,14 @@ class CvatImportTest {
                 "Cafe", "Cafe\u0301.mov",
                 "a", "same.mp4",
                 "a-2", "same.mp4"));
-        assertThat(names.find(List.of("my clip 1.mp4", "Review"))).contains("my_clip_1");
-        assertThat(names.find(List.of("Review", "my clip 1"))).contains("my_clip_1");
-        assertThat(names.find(List.of("Caf\u00e9"))).contains("Cafe");
-        assertThat(names.find(List.of("same.mp4", "a-2"))).contains("a-2");
-        assertThat(names.find(List.of("same.mp4", "Review"))).isEmpty();
+        assertThat(names.find(List.of("my clip 1.mp4", "Review"))).containsExactly("my_clip_1");
+        assertThat(names.find(List.of("Review", "my clip 1"))).containsExactly("my_clip_1");
+        assertThat(names.find(List.of("Caf\u00e9"))).containsExactly("Cafe");
+        assertThat(names.find(List.of("same.mp4", "a-2"))).containsExactly("a-2");
+        assertThat(names.find(List.of("same.mp4", "Review"))).containsExactly("a", "a-2");
+        assertThat(names.find(List.of("a.mp4"))).containsExactly("a");
+        assertThat(new VideoNames(Map.of("cam", "cam.mp4", "cam-2", "cam.mp4")).find(List.of("cam.mp4", "day3")))
+                .containsExactly("cam", "cam-2");
     }
 
     @Test

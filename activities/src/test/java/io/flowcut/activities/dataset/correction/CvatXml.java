@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 
 /** Writes "CVAT for video 1.1" as CVAT exports it. */
 final class CvatXml {
@@ -45,6 +46,33 @@ final class CvatXml {
             }
         }
         return raw("label=\"object\" group_id=\"" + track.id() + "\"" + task, shapes.toString());
+    }
+
+    /** Ends the last track from a frame on, as a person does who marks it as outside. */
+    CvatXml outside(int frame) {
+        String shape = shape("polygon", frame, "points=\"1.50,1.00;2.00,1.50;1.50,2.00\"");
+        tracks.insert(tracks.lastIndexOf("</track>"), shape.replace("outside=\"0\"", "outside=\"1\""));
+        return this;
+    }
+
+    /** Changes the text of the last track. */
+    CvatXml edit(UnaryOperator<String> change) {
+        int start = tracks.lastIndexOf("<track ");
+        tracks.replace(start, tracks.length(), change.apply(tracks.substring(start)));
+        return this;
+    }
+
+    /** Says of the last track that nobody edited it since it was uploaded. */
+    CvatXml uploaded() {
+        return edit(track -> track.replace("source=\"manual\"", "source=\"file\""));
+    }
+
+    /** Says that the task shows a copy of the video of another size. */
+    CvatXml size(int width, int height) {
+        String size = "<width>64</width><height>48</height>";
+        int start = meta.lastIndexOf(size);
+        meta.replace(start, start + size.length(), "<width>" + width + "</width><height>" + height + "</height>");
+        return this;
     }
 
     /** Adds what somebody drew. */

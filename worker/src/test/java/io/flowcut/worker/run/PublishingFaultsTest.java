@@ -1,0 +1,386 @@
+package io.flowcut.worker.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
+import io.flowcut.activities.dataset.FrameNames;
+import io.flowcut.activities.dataset.LabelFiles;
+import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.dataset.correction.CvatImport;
+import io.flowcut.activities.label.DatasetActivitiesImpl;
+import io.flowcut.activities.storage.AnyFiles;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.DiskFiles;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StorageListener;
+import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.testing.Activities;
+import io.flowcut.activities.testing.S3Server;
+import io.flowcut.activities.training.run.ModelPublisher;
+import io.flowcut.activities.training.run.StoredFolder.StoredFile;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.demo.DemoClip;
+import io.flowcut.worker.demo.GeneratedVideos;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.assembly.AssemblyActivities;
+import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
+import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
+import io.flowcut.workflows.dataset.DatasetActivities;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
+import io.flowcut.workflows.training.RoundResult;
+import io.flowcut.workflows.training.RoundState;
+import io.flowcut.workflows.training.TrainedModel;
+import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
+import io.flowcut.workflows.video.VideoResult;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Every job publishes over the output of an earlier one while its n-th call to the storage fails, for every n. What says that it is done, at
+ * once or in the retry, has left the output of an undisturbed run; and a summary never lies beside files that it does not describe.
+ */
+class PublishingFaultsTest {
+    private static final FlowCutConfig CONFIG = FlowCutConfig.DEFAULT;
+    private static final Pattern TIMES = Pattern.compile("\"(seconds|framesPerSecond|startedAt)\" ?: ?[^,}]+");
+
+    enum Publisher {
+        LABEL(OutputNames.SUMMARY),
+        LABEL_VIDEOS(OutputNames.SUMMARY),
+        IMPORT(OutputNames.SUMMARY),
+        ASSEMBLE("dataset.json"),
+        TRAIN("training.json");
+
+        private final String summary;
+
+        Publisher(String summary) {
+            this.summary = summary;
+        }
+    }
+
+    @TempDir
+    Path folder;
+
+    private final Faults faults = new Faults();
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private Storage storage;
+    private FileSystem direct;
+    private Location out;
+    private DatasetActivities dataset;
+
+    @AfterEach
+    void close() throws Exception {
+        Collections.reverse(opened);
+        for (AutoCloseable one : opened) {
+            one.close();
+        }
+    }
+
+    private <T extends AutoCloseable> T open(T closeable) {
+        opened.add(closeable);
+        return closeable;
+    }
+
+    private StorageOptions options(String endpoint) {
+        return S3Server.options(folder.resolve("store").toString(), endpoint, 0, folder.resolve("scratch"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("slow")
+    void onADiskTheRetryLeavesTheOutputOfAnUndisturbedRun(Publisher job) throws Exception {
+        storage = open(new Storage(options(""), StorageListener.NONE, faults::around));
+        direct = new DiskFiles(false);
+        out = Location.of(folder.resolve("out"));
+        failEveryCall(job, Faults.Kind.values());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("slow")
+    void inS3TheRetryLeavesTheOutputOfAnUndisturbedRun(Publisher job) throws Exception {
+        S3Server server = open(new S3Server(folder.resolve("s3")));
+        storage = open(new Storage(options(open(faults.before(server)).endpoint())));
+        direct = open(new AnyFiles(options(server.endpoint())));
+        out = Location.of("s3://" + S3Server.BUCKET + "/out");
+        failEveryCall(job, Faults.Kind.KILLED);
+    }
+
+    private void failEveryCall(Publisher job, Faults.Kind... kinds) throws Exception {
+        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+        dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))
+                .stub(DatasetActivities.class);
+        Runnable attempt = switch (job) {
+            case LABEL -> label();
+            case LABEL_VIDEOS -> labelVideos();
+            case IMPORT -> corrections();
+            case ASSEMBLE -> assemble();
+            case TRAIN -> train();
+        };
+        Map<String, byte[]> before = files();
+        attempt.run();
+        Map<String, String> undisturbed = published(files());
+        assertThat(undisturbed).isNotEqualTo(published(before)).containsKey(job.summary);
+        // Temporal runs an activity again whose result did not reach it.
+        attempt.run();
+        assertThat(published(files())).isEqualTo(undisturbed);
+        for (Faults.Kind kind : kinds) {
+            int n = 0;
+            boolean failed;
+            do {
+                restore(before);
+                faults.failCall(++n, kind);
+                Throwable thrown = Assertions.catchThrowable(attempt::run);
+                failed = faults.end();
+                if (thrown != null) {
+                    assertThat(thrown)
+                            .as("%s at call %d", kind, n)
+                            .hasStackTraceContaining(FlowCutException.class.getName());
+                    Map<String, String> between = published(files());
+                    if (between.containsKey(job.summary)) {
+                        assertThat(between)
+                                .as("%s at call %d", kind, n)
+                                .satisfiesAnyOf(
+                                        files -> assertThat(files).isEqualTo(undisturbed),
+                                        files -> assertThat(withoutCorrections(files))
+                                                .isEqualTo(published(before)));
+                    }
+                    attempt.run();
+                }
+                assertThat(published(files())).as("%s at call %d", kind, n).isEqualTo(undisturbed);
+            } while (failed);
+            assertThat(n).isGreaterThan(5);
+        }
+    }
+
+    /** They are saved before anything else changes. */
+    private static Map<String, String> withoutCorrections(Map<String, String> files) {
+        Map<String, String> others = new TreeMap<>(files);
+        others.keySet().removeIf(name -> name.startsWith(OutputNames.CHECKED));
+        return others;
+    }
+
+    private Map<String, byte[]> files() {
+        Map<String, byte[]> files = new TreeMap<>();
+        direct.walk(
+                out,
+                file -> files.put(
+                        file.location().in(out), direct.read(file.location()).orElseThrow()));
+        return files;
+    }
+
+    private void restore(Map<String, byte[]> files) {
+        Map<String, byte[]> now = files();
+        direct.delete(now.keySet().stream()
+                .filter(name -> !files.containsKey(name))
+                .map(out::resolve)
+                .toList());
+        files.forEach((name, content) -> {
+            if (!Arrays.equals(content, now.get(name))) {
+                direct.write(out.resolve(name), stream -> stream.write(content));
+            }
+        });
+    }
+
+    /** The digest of each file that users see, but for the times in it. */
+    private static Map<String, String> published(Map<String, byte[]> files) {
+        Map<String, String> digests = new TreeMap<>();
+        files.forEach((name, content) -> {
+            if (!name.startsWith(OutputNames.OWN)) {
+                String timeless = TIMES.matcher(new String(content, StandardCharsets.ISO_8859_1))
+                        .replaceAll("");
+                digests.put(name, Sha256.of(timeless.getBytes(StandardCharsets.ISO_8859_1)));
+            }
+        });
+        return digests;
+    }
+
+    /** Labelled videos; those of two calls have the same ids. */
+    private List<VideoResult> videos(int clips, int frames) {
+        DemoClip.Options like = new DemoClip.Options(0, frames, 1, 64, 64);
+        return new GeneratedVideos(
+                        folder.resolve("frames-" + frames),
+                        storage,
+                        CONFIG.pipeline().matching())
+                .write(new GeneratedVideos.Clips(5, clips, 1, 1, like), done -> {});
+    }
+
+    private ArtifactRef outcomes(List<VideoResult> videos) {
+        List<VideoOutcome> outcomes = new ArrayList<>();
+        videos.forEach(video -> outcomes.add(new VideoOutcome(outcomes.size(), Optional.of(video), Optional.empty())));
+        return dataset.recordOutcomes(new OutcomesRequest(Optional.empty(), outcomes));
+    }
+
+    /** What the workflow of a dataset writes. */
+    private DatasetResult stage(List<VideoResult> videos, String output) {
+        videos.forEach(video -> dataset.exportMasks(new ExportRequest(video, CONFIG.pipeline(), output)));
+        return dataset.assemble(new AssembleRequest("clips", outcomes(videos), CONFIG.pipeline(), output));
+    }
+
+    private void label(List<VideoResult> videos, Location output) {
+        try (RunFolder run = RunFolder.open(output.toString(), CONFIG.storage());
+                RunFolder.Staging staging = run.stage(storage)) {
+            new LabelJob(List.of(), "clips")
+                    .finish(
+                            new Job.Opened(CONFIG, null, storage, run, staging, Instant.now()),
+                            stage(videos, staging.uri()));
+        }
+    }
+
+    private Runnable label() {
+        label(videos(2, 3), out);
+        List<VideoResult> videos = videos(1, 2);
+        return () -> label(videos, out);
+    }
+
+    private Runnable labelVideos() {
+        label(videos(3, 3), out);
+        String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
+        DatasetResult result = stage(videos(2, 2), staging);
+        DatasetRequest request =
+                new DatasetRequest("clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty());
+        StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
+        return () -> new RequestedLabels(storage, CONFIG).publish(labels);
+    }
+
+    /** A project in which FlowCut's track of each video gave way to a drawn one. */
+    private Runnable corrections() throws IOException {
+        label(videos(2, 2), out);
+        String task = "<task><id>%d</id><name>seed5-0000%<d</name><size>2</size></task>";
+        String track =
+                "<track task_id=\"%d\" label=\"car\"><box frame=\"0\" xtl=\"1\" ytl=\"1\" xbr=\"9\" ybr=\"9\"/></track>";
+        Path file = Files.writeString(
+                folder.resolve("project.xml"),
+                "<annotations><meta><project><tasks>" + task.formatted(0) + task.formatted(1)
+                        + "</tasks><labels><label><name>car</name></label></labels></project></meta>"
+                        + track.formatted(0) + track.formatted(1) + "</annotations>");
+        return () ->
+                new ImportRun(CONFIG, out.toString()).run(new CvatImport(file, true, false), Optional.empty(), storage);
+    }
+
+    private Runnable assemble() {
+        AssemblyActivities assembly = open(new Activities(new AssemblyActivitiesImpl(
+                        storage.artifacts(), LabelFiles.of(storage.files()), storage.files())))
+                .stub(AssemblyActivities.class);
+        Consumer<Location> assemble = labels -> assembly.writeDataset(new WriteRequest(
+                "set",
+                List.of(assembly.selectSegments(new SelectRequest(labels.uri(), CONFIG.assembly()))),
+                CONFIG.assembly(),
+                out.uri()));
+        Location earlier = Location.of(folder.resolve("earlier"));
+        Location labels = Location.of(folder.resolve("labels"));
+        label(videos(3, 3), earlier);
+        label(videos(2, 2), labels);
+        assemble.accept(earlier);
+        return () -> assemble.accept(labels);
+    }
+
+    private Runnable train() throws IOException {
+        ModelPublisher publisher = new ModelPublisher(storage.artifacts());
+        OutputFolder output = new OutputFolder(storage.files(), out.uri());
+        publisher.publish(trained("model.json", "earlier.bin"), output);
+        PublishRequest request = trained("model.json", "weights.bin");
+        return () -> publisher.publish(request, output);
+    }
+
+    /** A training whose model and checkpoint have files of some names. */
+    private PublishRequest trained(String... names) throws IOException {
+        ArtifactStore store = storage.artifacts();
+        List<StoredFile> files = Stream.of(names)
+                .map(name -> new StoredFile(
+                        name, store.put("text/plain", (name + List.of(names)).getBytes(StandardCharsets.UTF_8))))
+                .toList();
+        ArtifactRef list = store.put("application/json", Json.COMPACT.writeValueAsBytes(files));
+        ArtifactRef checkpoint = store.put(
+                "application/json",
+                Json.COMPACT.writeValueAsBytes(
+                        Map.of("state", RoundState.start(1, 0), "files", files, "curve", List.of(), "validated", 0)));
+        RoundResult round = new RoundResult(
+                1,
+                null,
+                0,
+                0,
+                1,
+                false,
+                0,
+                new TrainedModel(1, list, Optional.empty()),
+                Optional.empty(),
+                checkpoint,
+                Optional.empty(),
+                true);
+        return new PublishRequest("training", "job", CONFIG.training(), List.of(round), 1, out.uri());
+    }
+
+    @Test
+    void labelsThatLostFilesAreCompletedOrRefusedButNeverDone() {
+        storage = open(new Storage(options("")));
+        direct = new DiskFiles(false);
+        out = Location.of(folder.resolve("out"));
+        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+        dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))
+                .stub(DatasetActivities.class);
+
+        // A submitted job writes straight to its folder, over a longer video of the same id and beside masks of the
+        // user's own.
+        List<VideoResult> earlier = videos(3, 3);
+        label(earlier, out);
+        new StoredLabels(storage).videos(out).write(direct, out);
+        direct.write(out.resolve("masks/mine/0.png"), file -> file.write(1));
+        List<VideoResult> videos = videos(2, 2);
+        dataset.exportMasks(new ExportRequest(videos.get(0), CONFIG.pipeline(), out.uri()));
+        dataset.assemble(new AssembleRequest("clips", outcomes(videos), CONFIG.pipeline(), out.uri()));
+        assertThat(files().keySet())
+                .doesNotContain(OutputNames.SUMMARY)
+                .filteredOn(name -> name.startsWith(OutputNames.MASKS))
+                .containsExactly(
+                        "masks/mine/0.png",
+                        "masks/seed5-00000/00000.png",
+                        "masks/seed5-00000/00001.png",
+                        "masks/seed5-00001/00000.png",
+                        "masks/seed5-00001/00001.png");
+
+        String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
+        DatasetResult result = stage(videos, staging);
+        direct.delete(Location.of(staging).resolve("masks/seed5-00001/00001.png"));
+        DatasetRequest request =
+                new DatasetRequest("clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty());
+        StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
+        assertThatThrownBy(() -> new RequestedLabels(storage, CONFIG).publish(labels))
+                .hasMessageContaining("masks/seed5-00001: holds 1 masks for 2 frames");
+        assertThat(files()).doesNotContainKey(OutputNames.SUMMARY);
+    }
+}
