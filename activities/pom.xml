@@ -138,7 +138,7 @@
       <artifactId>pytorch-jni</artifactId>
       <version>${pytorch.version}-${djl.version}</version>
     </dependency>
-    <!-- The libraries of engines are large. The program has them when a model is used (EngineLibraries). -->
+    <!-- PyTorch's libraries are large. The program has them when a model needs them (PyTorchLibraries). -->
     <dependency>
       <groupId>ai.djl.pytorch</groupId>
       <artifactId>pytorch-native-cpu</artifactId>
@@ -150,7 +150,6 @@
       <groupId>ai.djl.onnxruntime</groupId>
       <artifactId>onnxruntime-engine</artifactId>
       <version>${djl.version}</version>
-      <scope>test</scope>
       <exclusions>
         <exclusion>
           <groupId>com.microsoft.onnxruntime</groupId>
@@ -162,7 +161,6 @@
       <groupId>com.microsoft.onnxruntime</groupId>
       <artifactId>${onnxruntime.artifact}</artifactId>
       <version>${onnxruntime.version}</version>
-      <scope>test</scope>
     </dependency>
     <!-- Unpacks models. DJL brings it without the lang3 that it needs, and others bring one that is too old. -->
     <dependency>

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Teaches FlowCut the look of objects and the fusion from its own labels, with no human annotation, and scores the new labels. 75 minutes
-# on two cores.
+# Trains the objectness heads and the fusion network on FlowCut's pseudo-labels, with no human annotation, exports them into the
+# program, and scores the new labels. 75 minutes on two cores.
 #
 #   tools/own_model.sh DATA OUT
 #
@@ -8,7 +8,8 @@
 # tools/models/requirements.txt. The weights are then in the program of this checkout.
 set -euo pipefail
 here=$(cd "$(dirname "$0")/.." && pwd)
-own=$here/activities/src/main/resources/model
+tools=$here/tools/models
+python=${PYTHON:-python3}
 data=$1
 out=$2
 [ ! -e "$out" ] || { echo "$out is there already" >&2; exit 2; }
@@ -24,10 +25,12 @@ done
 "$here/flowcut" label "${rest[@]}" --out "$out/rest" -q
 "$here/flowcut" label "${whole[@]}" --out "$out/whole" -q
 
-"${PYTHON:-python3}" "$here/tools/models/train_look.py" "$out/known" "$out/rest" "$out/whole" --out "$own/look.bin"
-# The fusion learns from cues that have the new look.
+"$python" "$tools/train_look.py" "$out/known" "$out/rest" "$out/whole" --out "$tools/weights/look.bin"
+"$python" "$tools/export_shipped.py" objectness
+# The fusion learns from cues that have the new objectness.
 (cd "$here" && ./mvnw -q -B -Plauncher test-compile -pl activities -am)
-"${PYTHON:-python3}" "$here/tools/models/train_fusion.py" "$out/known" "$out/rest" --work "$out/fusion" --out "$own/fusion.onnx"
+"$python" "$tools/train_fusion.py" "$out/known" "$out/rest" --work "$out/fusion" --out "$out/fusion.onnx"
+"$python" "$tools/export_shipped.py" fusion "$out/fusion.onnx"
 
 # The launcher builds the program again with the new weights.
 score() {

@@ -1,5 +1,5 @@
 # syntax=docker/dockerfile:1
-# FlowCut's image where there is a container daemon; worker/image/build.py makes the same for processors without one.
+# FlowCut's image where there is a container daemon; worker/image/build.py makes the same for CPUs without one.
 #
 #   docker build -f worker/Dockerfile --target cpu  -t registry.example.com/flowcut:0.1.0-cpu .
 #   docker build -f worker/Dockerfile --target cuda -t registry.example.com/flowcut:0.1.0-cuda .
@@ -22,7 +22,7 @@ COPY . .
 ARG MAVEN_ARGUMENTS=""
 RUN --mount=type=cache,target=/root/.m2 \
     ./mvnw -q -B -ntp -Dmaven.test.skip=true -Psupply-chain ${MAVEN_ARGUMENTS} package cyclonedx:makeAggregateBom@bill-of-materials \
-    && ./mvnw -q -B -ntp -f worker dependency:copy@pytorch dependency:copy@onnxruntime
+    && ./mvnw -q -B -ntp -f worker dependency:copy@pytorch
 RUN jlink --add-modules java.se,jdk.unsupported,jdk.httpserver,jdk.management,jdk.crypto.ec,jdk.crypto.cryptoki,jdk.zipfs,jdk.net,jdk.naming.dns,jdk.localedata \
         --strip-debug --no-header-files --no-man-pages --include-locales en --output /opt/java \
     && rm -f /opt/java/lib/security/cacerts \
@@ -35,9 +35,9 @@ RUN mkdir -p /opt/flowcut && cp -r worker/target/lib worker/target/engines /opt/
 
 FROM build AS build-cuda
 RUN --mount=type=cache,target=/root/.m2 \
-    ./mvnw -q -B -ntp -Dmaven.test.skip=true -Pcuda package -pl worker -am \
-    && rm -rf worker/target/engines && ./mvnw -q -B -ntp -Pcuda -f worker dependency:copy@onnxruntime \
-    && rm -rf /opt/flowcut/lib /opt/flowcut/engines && cp -r worker/target/lib worker/target/engines /opt/flowcut/ \
+    rm -rf worker/target/lib worker/target/flowcut-worker-*.jar \
+    && ./mvnw -q -B -ntp -Dmaven.test.skip=true -Pcuda package -pl worker -am \
+    && rm -rf /opt/flowcut/lib /opt/flowcut/engines && cp -r worker/target/lib /opt/flowcut/ \
     && cp worker/target/flowcut-worker-*.jar /opt/flowcut/flowcut-worker.jar \
     && find /opt/flowcut -type f -exec touch -d 2026-11-24T00:00:00Z {} +
 
@@ -48,8 +48,9 @@ RUN apt-get update && apt-get install -y --no-install-recommends libstdc++6 zlib
     && mkdir /cache /models && chown flowcut:flowcut /cache /models
 COPY --from=build /opt/java /opt/java
 COPY --from=build /opt/flowcut /opt/flowcut
+# GKE mounts the NVIDIA driver at /usr/local/nvidia, and leaves it to the image to look there.
 ENV PATH=/opt/java/bin:/usr/bin:/bin HOME=/cache LANG=C.UTF-8 MALLOC_ARENA_MAX=2 OMP_WAIT_POLICY=PASSIVE \
-    OPENCV_LOG_LEVEL=SILENT DJL_CACHE_DIR=/cache/djl
+    OPENCV_LOG_LEVEL=SILENT DJL_CACHE_DIR=/cache/djl LD_LIBRARY_PATH=/usr/local/nvidia/lib64
 # The archive of the program's classes, from a run of it.
 RUN java -XX:ArchiveClassesAtExit=/opt/flowcut/flowcut.jsa -XX:+UseParallelGC -Djava.awt.headless=true -Duser.home=/tmp/c \
         -Dorg.bytedeco.javacpp.cachedir=/tmp/c/javacpp -jar /opt/flowcut/flowcut-worker.jar demo --frames 4 --size 160x120 \

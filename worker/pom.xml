@@ -174,7 +174,7 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
-          <!-- Run by name when an engine is first used: ./mvnw -f worker dependency:copy@pytorch -->
+          <!-- Run by name when PyTorch is first used: ./mvnw -f worker dependency:copy@pytorch -->
           <execution>
             <id>pytorch</id>
             <phase>none</phase>
@@ -193,6 +193,7 @@
               </artifactItems>
             </configuration>
           </execution>
+          <!-- ONNX Runtime is in lib. Scripts that build an image still ask for it by this name. -->
           <execution>
             <id>onnxruntime</id>
             <phase>none</phase>
@@ -200,19 +201,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <outputDirectory>${engines.folder}/onnxruntime</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>ai.djl.onnxruntime</groupId>
-                  <artifactId>onnxruntime-engine</artifactId>
-                  <version>${djl.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.microsoft.onnxruntime</groupId>
-                  <artifactId>${onnxruntime.artifact}</artifactId>
-                  <version>${onnxruntime.version}</version>
-                </artifactItem>
-              </artifactItems>
+              <skip>true</skip>
             </configuration>
           </execution>
         </executions>
@@ -232,10 +221,6 @@
             <executions>
               <execution>
                 <id>pytorch</id>
-                <phase>prepare-package</phase>
-              </execution>
-              <execution>
-                <id>onnxruntime</id>
                 <phase>prepare-package</phase>
               </execution>
             </executions>
@@ -290,24 +275,6 @@
           <artifactId>pytorch-native-cpu</artifactId>
           <version>${pytorch.version}</version>
           <classifier>${pytorch.platform}</classifier>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>ai.djl.onnxruntime</groupId>
-          <artifactId>onnxruntime-engine</artifactId>
-          <version>${djl.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>com.microsoft.onnxruntime</groupId>
-              <artifactId>onnxruntime</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>com.microsoft.onnxruntime</groupId>
-          <artifactId>${onnxruntime.artifact}</artifactId>
-          <version>${onnxruntime.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Teaches FlowCut to decide which pixels are objects, on clips that are put together of its own labels.
 
-  train_fusion.py out/labels... --work out/fusion --out activities/src/main/resources/model/fusion.onnx
+  train_fusion.py out/labels... --work out/fusion --out out/fusion.onnx
 
 Each FOLDER is the output of flowcut label for folders of pictures. The clips, and the cues that this checkout finds in them, are
 kept in the work folder; a second call trains on those that are there. Needs requirements.txt, and ./mvnw verify to have run.

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Teaches FlowCut what looks like an object, and what tells one from the next, from its own labels.
 
-  train_look.py out/labels... --out activities/src/main/resources/model/look.bin
+  train_look.py out/labels... --out tools/models/weights/look.bin
 
 Each FOLDER is the output of flowcut label for folders of pictures. The transformer whose features it judges is that of objectness.bin, which
 stays as it is. --folds N also writes FILE.1 to FILE.N, each trained without every Nth subject, to measure by; FILE.1.txt names the subjects
@@ -21,7 +21,7 @@ from train_objectness import BLOCKS, GROUP, PATCH, PATCHES, WIDTH
 
 LOOK_BYTES = 2 * (look.HIDDEN * (WIDTH + 1) + look.HIDDEN + 1)
 ANCHOR_BYTES = 2 * (anchors.HIDDEN * (WIDTH + 1) + (anchors.PLACE + 1) * (anchors.HIDDEN + 1))
-OBJECTNESS = Path(__file__).resolve().parents[2] / "activities/src/main/resources/model/objectness.bin"
+OBJECTNESS = Path(__file__).resolve().parent / "weights/objectness.bin"
 
 
 class Stored(transformer.Backbone):

@@ -19,7 +19,7 @@ ENTRYPOINT = ["java", "@/opt/flowcut/flowcut.args"]
 # glibc would keep an arena of native memory for every thread.
 ENVIRONMENT = {"PATH": "/opt/java/bin", "HOME": "/cache", "LANG": "C.UTF-8", "MALLOC_ARENA_MAX": "2",
                "OMP_WAIT_POLICY": "PASSIVE", "OPENCV_LOG_LEVEL": "SILENT",
-               "DJL_CACHE_DIR": "/cache/djl"}
+               "DJL_CACHE_DIR": "/cache/djl", "LD_LIBRARY_PATH": "/usr/local/nvidia/lib64"}
 
 SETUP = """
 set -eu

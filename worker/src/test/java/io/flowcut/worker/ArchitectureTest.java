@@ -12,7 +12,10 @@ import static com.tngtech.archunit.lang.conditions.ArchConditions.transitivelyDe
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -20,8 +23,9 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowIds;
+import java.nio.file.Path;
 
-/** The modules and the directions of their dependencies, as DESIGN.md lays them down. */
+/** The modules and the directions of their dependencies, as docs/architecture.md describes them. */
 @AnalyzeClasses(
         packages = "io.flowcut",
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoJarOfTests.class})
@@ -93,6 +97,36 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.temporal..");
+
+    /** Engines are reached through the runtime, so that every network obeys the choice of its device. */
+    @ArchTest
+    static final ArchRule theRuntimeAloneLoadsEngines = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.flowcut.activities.models.runtime")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "ai.onnxruntime..",
+                    "ai.djl.inference..",
+                    "ai.djl.repository..",
+                    "ai.djl.util.cuda..",
+                    "org.bytedeco.opencv.opencv_dnn..");
+
+    @ArchTest
+    static final ArchRule theRuntimeKnowsNoArchitecture = noClasses()
+            .that()
+            .resideInAPackage("io.flowcut.activities.models.runtime")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("..dinov2..", "..sam2..", "..mask2former..", "..foreground..");
+
+    @ArchTest
+    static void everyPackageSaysWhatItIsFor(JavaClasses classes) {
+        assertThat(classes.stream().map(JavaClass::getPackageName).distinct()).allSatisfy(name -> {
+            Path sources = Path.of("..", name.split("\\.")[2], "src/main/java", name.replace('.', '/'));
+            assertThat(sources.resolve("package-info.java")).exists();
+        });
+    }
 
     /** Nothing above it knows whether files lie on a disk or in S3. */
     @ArchTest

@@ -12,7 +12,7 @@ final class Distinction {
     private Distinction() {}
 
     /** The features without the mean of all tokens. */
-    static float[] ofLook(float[] features, int tokens) {
+    static float[] ofAppearance(float[] features, int tokens) {
         int dimension = features.length / tokens;
         double[] mean = new double[dimension];
         for (int i = 0; i < features.length; i++) {

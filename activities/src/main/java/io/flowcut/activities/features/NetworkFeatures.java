@@ -3,12 +3,18 @@ package io.flowcut.activities.features;
 import io.flowcut.activities.flow.FlowColourWheel;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.foreground.MovingTokens;
+import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.BatchSize;
+import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Placement;
+import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FeaturesConfig;
@@ -43,7 +49,7 @@ public final class NetworkFeatures implements FeatureExtractor {
     /** Class and register tokens that a transformer may give before those of the picture: DINOv3 has 5. */
     private static final int MOST_CLASS_TOKENS = 8;
 
-    private final ModelRuntime.Model model;
+    private final Model<TensorNetwork> model;
     private final TokenGrid grid;
     private final ImageTensor pictures;
     private final PlaneFilter filter = new PlaneFilter();
@@ -56,15 +62,15 @@ public final class NetworkFeatures implements FeatureExtractor {
      *     pictures of {@code features.size}
      */
     public NetworkFeatures(FeaturesConfig config, ModelRuntime models) {
-        this(config, models.open(config.model(), ModelCard.Kind.FEATURES));
+        this(config, models.open(config.model(), ModelCard.Kind.FEATURES, NetworkFeatures::load));
     }
 
-    private NetworkFeatures(FeaturesConfig config, ModelRuntime.Model model) {
+    private NetworkFeatures(FeaturesConfig config, Model<TensorNetwork> model) {
         this(config, model, model.card().input());
     }
 
     /** @param input how pictures go into the model, whatever its card says; the model is closed with this */
-    public NetworkFeatures(FeaturesConfig config, ModelRuntime.Model model, ModelCard.Input input) {
+    public NetworkFeatures(FeaturesConfig config, Model<TensorNetwork> model, ModelCard.Input input) {
         this.model = model;
         try {
             Optional<ImageSize> only = input.fixedSize();
@@ -76,6 +82,16 @@ public final class NetworkFeatures implements FeatureExtractor {
             model.close();
             throw e;
         }
+    }
+
+    /** Loads a graph, or the weights of DINOv2. */
+    public static TensorNetwork load(ModelFolder folder, Placement placement) {
+        return folder.engine() == ModelFolder.Engine.WEIGHTS
+                ? Dinov2Network.load(
+                        placement.newManager(),
+                        folder.modelFile(),
+                        placement.device().isGpu() ? 1 : placement.threads())
+                : Graph.load(folder, placement);
     }
 
     private void checkSize(FeaturesConfig config, ImageSize only) {
@@ -121,7 +137,8 @@ public final class NetworkFeatures implements FeatureExtractor {
                 features.add(new FrameFeatures(rows, columns, rgb, flow, motion));
             } else {
                 float[] flow = moves ? Distinction.ofMotion(motion) : new float[0];
-                features.add(new FrameFeatures(rows, columns, Distinction.ofLook(rgb, motion.length), flow, motion));
+                features.add(
+                        new FrameFeatures(rows, columns, Distinction.ofAppearance(rgb, motion.length), flow, motion));
             }
         }
         return features;
@@ -153,11 +170,13 @@ public final class NetworkFeatures implements FeatureExtractor {
     private List<float[]> run(List<RgbImage> some, int rows, int columns) {
         int patch = model.card().patch();
         int dimension = model.card().dimension();
-        Tensor output = model.run(List.of(pictures.of(some, rows * patch, columns * patch)));
+        Tensor input = pictures.of(some, rows * patch, columns * patch);
+        Tensor output = model.run(
+                input.toString(), network -> network.run(List.of(input)).get(0));
         return tokens(output, some.size(), rows, columns, dimension)
                 .orElseThrow(() -> new FlowCutException(
                         ErrorType.BAD_MODEL,
-                        model.folder().path() + ": gives " + output + " for " + some.size() + " pictures of "
+                        model.folder().path() + ": gives " + output + " for " + some.size() + " images of "
                                 + rows * patch + "x" + columns * patch + "; expected " + rows + "x" + columns
                                 + " tokens of " + dimension + " features"));
     }
@@ -218,7 +237,7 @@ public final class NetworkFeatures implements FeatureExtractor {
             long bytes = Float.BYTES * (tokens * dimension * LIVE_NUMBERS + attention);
             boolean one = model.card().input().fixedSize().isPresent();
             batch = Optional.of(
-                    new BatchSize("pictures", one ? 1 : model.fitting(bytes, picturesPerFrame(), LARGEST_BATCH)));
+                    new BatchSize("images", one ? 1 : model.fitting(bytes, picturesPerFrame(), LARGEST_BATCH)));
         }
         return batch.get();
     }

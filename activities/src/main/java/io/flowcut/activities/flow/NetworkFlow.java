@@ -2,7 +2,9 @@ package io.flowcut.activities.flow;
 
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.BatchSize;
+import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
@@ -32,7 +34,7 @@ public final class NetworkFlow implements FlowEstimator {
     private static final int CELL = 8;
 
     private final FlowConfig config;
-    private final ModelRuntime.Model model;
+    private final Model<Graph> model;
     private final ImageTensor pictures;
     private Optional<BatchSize> batch = Optional.empty();
 
@@ -41,15 +43,15 @@ public final class NetworkFlow implements FlowEstimator {
      * @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when there is no such model
      */
     public NetworkFlow(FlowConfig config, ModelRuntime models) {
-        this(config, models.open(config.model(), ModelCard.Kind.FLOW));
+        this(config, models.open(config.model(), ModelCard.Kind.FLOW, Graph::load));
     }
 
-    private NetworkFlow(FlowConfig config, ModelRuntime.Model model) {
+    private NetworkFlow(FlowConfig config, Model<Graph> model) {
         this(config, model, model.card().input());
     }
 
     /** @param input how pictures go into the model, whatever its card says; the model is closed with this */
-    public NetworkFlow(FlowConfig config, ModelRuntime.Model model, ModelCard.Input input) {
+    public NetworkFlow(FlowConfig config, Model<Graph> model, ModelCard.Input input) {
         this.config = config;
         this.model = model;
         pictures = new ImageTensor(input);
@@ -78,8 +80,11 @@ public final class NetworkFlow implements FlowEstimator {
             from.add(pair.from());
             to.add(pair.to());
         }
+        List<Tensor> inputs =
+                List.of(pictures.of(from, size.height(), size.width()), pictures.of(to, size.height(), size.width()));
         Tensor output = model.run(
-                List.of(pictures.of(from, size.height(), size.width()), pictures.of(to, size.height(), size.width())));
+                inputs.get(0) + " and " + inputs.get(1),
+                graph -> graph.run(inputs).get(0));
         if (output.shape().length != 4
                 || output.length(0) != pairs.size()
                 || output.length(1) != 2

@@ -1,7 +1,6 @@
 package io.flowcut.activities.foreground;
 
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.step.Lending;
 import io.flowcut.activities.video.PlaneFilter;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +12,7 @@ import java.util.stream.IntStream;
  * frames, so it cannot tell a man who waits from a statue. The rules know the whole shot: what they found stays where it stands still,
  * and a region goes that stands still and is the network's alone. Thread-safe.
  */
-public final class Fusion implements AutoCloseable {
+public final class Fusion {
     /** Speeds against the camera, in cells a frame, up to which a pixel stands still, and from which it moves. */
     private static final float STILL = 0.1f;
 
@@ -23,7 +22,11 @@ public final class Fusion implements AutoCloseable {
     /** Share of a region that has to move, or be found by the rules. */
     private static final float BACKED = 0.25f;
 
-    private final Lending<FusionNetwork> networks = new Lending<>(FusionNetwork::new, FusionNetwork::close);
+    private final FusionNetwork network;
+
+    public Fusion(FusionNetwork network) {
+        this.network = network;
+    }
 
     /**
      * How surely each pixel of each frame is an object, from 0 to 1.
@@ -45,7 +48,7 @@ public final class Fusion implements AutoCloseable {
     private float[] decide(ShotForeground shot, Cues cues, int frame) {
         try (PlaneFilter filter = new PlaneFilter()) {
             List<float[]> planes = cues.of(frame, filter);
-            float[] objects = networks.with(network -> network.process(planes, shot.width(), shot.height()));
+            float[] objects = network.process(planes, shot.width(), shot.height());
             float[] found = shot.objects()[frame];
             float[] speed = cues.speed(frame, filter);
             float[] objectness = cues.objectness(frame, filter);
@@ -76,10 +79,5 @@ public final class Fusion implements AutoCloseable {
         for (int i = 0; i < regions.length; i++) {
             objects[i] = regions[i] > 0 && surplus[regions[i]] < 0 ? 0 : objects[i];
         }
-    }
-
-    @Override
-    public void close() {
-        networks.close();
     }
 }

@@ -33,17 +33,17 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
     /** Differences, in levels of a channel, that noise makes. */
     private static final float PICTURE_NOISE = 2;
 
-    /** What looks like an object is asked in every 8th frame, from this one on. */
-    private static final int FIRST_LOOKED_AT = 4;
+    /** Objectness is predicted for every 8th frame, from this one on. */
+    private static final int FIRST_PREDICTED = 4;
 
-    private static final int LOOKED_AT = 8;
+    private static final int PREDICTED_EVERY = 8;
 
     private final VideoInfo video;
     private final FramePairing pairing;
     private final FrameSource source;
     private final PairFrames<ScaledFrame> frames;
     private final Records flow;
-    private final Optional<ObjectnessNetwork> look;
+    private final Optional<ObjectnessNetwork> objectness;
     private final Lending<PlaneFilter> filters = new Lending<>(PlaneFilter::new, PlaneFilter::close);
 
     /** A frame and those that its flow leads to; the flow as its record, which is half as large as the fields. */
@@ -54,7 +54,7 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
      * @param pairing how the flow was estimated
      * @param source closed with this
      * @param flow flow of the chunk; closed with this
-     * @param look empty: nothing is asked what looks like an object
+     * @param objectness empty: objectness is not predicted
      */
     public TokensStep(
             VideoInfo video,
@@ -62,12 +62,12 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
             FramePairing pairing,
             FrameSource source,
             Records flow,
-            Optional<ObjectnessNetwork> look) {
+            Optional<ObjectnessNetwork> objectness) {
         this.video = WorkingFrames.of(video);
         this.pairing = pairing;
         this.source = source;
         this.flow = flow;
-        this.look = look;
+        this.objectness = objectness;
         frames = new PairFrames<>(frame -> new ScaledFrame(source.read(frame)), pairing, chunk);
     }
 
@@ -75,10 +75,10 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
      * The key of the tokens of a chunk.
      *
      * @param flow key of its flow
-     * @param look digest of what says what looks like an object, or nothing
+     * @param objectness digest of the objectness network, or nothing
      */
-    public static StepKey key(StepKey flow, String look) {
-        return StepKey.of("tokens", VERSION).input(flow.hex()).input(look);
+    public static StepKey key(StepKey flow, String objectness) {
+        return StepKey.of("tokens", VERSION).input(flow.hex()).input(objectness);
     }
 
     @Override
@@ -126,9 +126,10 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         if (input.previous().isPresent()) {
             support(frame, input.previous().get(), flow.backward().orElseThrow(), filter, least);
         }
-        ObjectnessNetwork.Seen seen = look.filter(one -> input.number() % LOOKED_AT == FIRST_LOOKED_AT)
+        ObjectnessNetwork.Prediction seen = objectness
+                .filter(one -> input.number() % PREDICTED_EVERY == FIRST_PREDICTED)
                 .map(one -> one.process(input.frame().picture(), rows, columns, filter))
-                .orElse(ObjectnessNetwork.Seen.NOT_ASKED);
+                .orElse(ObjectnessNetwork.Prediction.NONE);
         return new FrameTokens(
                 rows,
                 columns,

@@ -22,9 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds the objects of a video: {@linkplain MotionEvidence evidence} of motion and {@linkplain ObjectnessNetwork what looks like an
- * object} are {@linkplain MotionAndObjectness joined} over the {@linkplain ShotGraph graph} of a shot, and are outlined by the
- * {@linkplain Background background}. {@link Fusion} has the last word on each pixel.
+ * Finds the objects of a video, shot by shot. The package {@code foreground} says which pixels are objects, and
+ * {@link TouchingObjects} divides them into instances.
  */
 public final class ObjectFinder {
     private static final String STEP = "objects";
@@ -35,10 +34,12 @@ public final class ObjectFinder {
 
     private final RecordStore store;
     private final FrameRunner runner;
+    private final FusionNetwork fusion;
     private final StepKey shotsKey;
 
     /** @param shots the {@linkplain #shots(StepKey) key} of the shots of the video */
-    public ObjectFinder(RecordStore store, FrameRunner runner, StepKey shots) {
+    public ObjectFinder(RecordStore store, FrameRunner runner, FusionNetwork fusion, StepKey shots) {
+        this.fusion = fusion;
         this.store = store;
         this.runner = runner;
         shotsKey = shots;
@@ -141,7 +142,8 @@ public final class ObjectFinder {
                 done.addAndGet(masks.size());
                 report.run();
             };
-            runner.runParts(new PartStep(parts, records, source), parts.size(), progress.attempt(), keep, report);
+            runner.runParts(
+                    new PartStep(parts, records, source, fusion), parts.size(), progress.attempt(), keep, report);
         }
         return first;
     }

@@ -4,6 +4,7 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.foreground.Background;
 import io.flowcut.activities.foreground.FrameTokens;
 import io.flowcut.activities.foreground.Fusion;
+import io.flowcut.activities.foreground.FusionNetwork;
 import io.flowcut.activities.foreground.ShotForeground;
 import io.flowcut.activities.mask.CoarseMasks;
 import io.flowcut.activities.mask.CoarseMasksCodec;
@@ -28,14 +29,15 @@ final class PartStep implements FrameStep<PartStep.Input> {
     private final List<FrameRange> parts;
     private final VideoRecords records;
     private final FrameSource source;
-    private final Fusion fusion = new Fusion();
+    private final Fusion fusion;
     private int next;
 
     /** A part, with its pictures as its background sees them. */
     record Input(List<FlowPair> flows, List<FrameTokens> tokens, Background background) {}
 
     /** @param parts in order, without holes */
-    PartStep(List<FrameRange> parts, VideoRecords records, FrameSource source) {
+    PartStep(List<FrameRange> parts, VideoRecords records, FrameSource source, FusionNetwork network) {
+        fusion = new Fusion(network);
         this.parts = parts;
         this.records = records;
         this.source = source;
@@ -120,7 +122,5 @@ final class PartStep implements FrameStep<PartStep.Input> {
 
     /** What the parts are read from is the caller's. */
     @Override
-    public void close() {
-        fusion.close();
-    }
+    public void close() {}
 }

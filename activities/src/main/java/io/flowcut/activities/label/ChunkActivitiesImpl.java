@@ -92,7 +92,7 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
                             pairing,
                             videos.apply(video),
                             Records.open(scratch, flow),
-                            methods.look(chunk.config())),
+                            methods.objectness(chunk.config())),
                     store,
                     progress);
             return new FlowDone(stats.with(keys.models(Step.FLOW)), TaskQueues.scratch(scratch.id()));

@@ -14,6 +14,7 @@ import io.flowcut.activities.foreground.TokensStep;
 import io.flowcut.activities.instances.ObjectFinder;
 import io.flowcut.activities.instances.sam.SamRefiner;
 import io.flowcut.activities.instances.sam.SamStep;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.ncut.NcutStep;
 import io.flowcut.activities.prediction.PredictStep;
 import io.flowcut.activities.prediction.TrainedModels;
@@ -59,11 +60,12 @@ public final class ChunkKeys {
             Function<FlowConfig, FlowEstimator> estimators,
             Function<FeaturesConfig, FeatureExtractor> extractors,
             Function<OutlineConfig, SamRefiner> outliners,
-            ObjectnessNetwork lookNetwork,
+            ObjectnessNetwork objectness,
+            FusionNetwork fusion,
             TrainedModels trained) {
-        /** What says what looks like an object, where the settings ask it. */
-        Optional<ObjectnessNetwork> look(PipelineConfig config) {
-            return config.objectsByLook() ? Optional.of(lookNetwork) : Optional.empty();
+        /** The objectness network, where the settings ask for it. */
+        Optional<ObjectnessNetwork> objectness(PipelineConfig config) {
+            return config.objectsByLook() ? Optional.of(objectness) : Optional.empty();
         }
     }
 
@@ -71,9 +73,9 @@ public final class ChunkKeys {
     ChunkKeys(VideoInfo video, PipelineConfig config, Methods methods) {
         this.video = video;
         this.config = config;
-        Optional<ModelUse> looking = methods.look(config).map(ObjectnessNetwork::model);
+        Optional<ModelUse> looking = methods.objectness(config).map(any -> ShippedModel.OBJECTNESS.use());
         look = looking.map(ModelUse::sha256).orElse("");
-        Optional<ModelUse> fusing = looking.map(any -> FusionNetwork.model());
+        Optional<ModelUse> fusing = looking.map(any -> ShippedModel.FUSION.use());
         fusion = fusing.map(ModelUse::sha256).orElse("");
         try (FlowEstimator flow = methods.estimators().apply(config.flow())) {
             estimator = flow.identity();

@@ -95,7 +95,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
                     .map(chunk -> new ObjectFinder.Chunk(
                             chunk, keys.coarseFlow(chunk), keys.tokens(chunk), keys.tokenMasks(chunk)))
                     .toList();
-            ObjectsFound found = new ObjectFinder(store, runner, keys.shots())
+            ObjectsFound found = new ObjectFinder(store, runner, methods.fusion(), keys.shots())
                     .process(
                             chunks,
                             video.config().objectsByNetwork()
@@ -137,7 +137,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
             refining += refine(video, chunk, keys, progress).seconds();
         }
         Function<IntConsumer, List<byte[]>> drawing = finished -> {
-            List<Integer> shots = new ObjectFinder(store, runner, keys.shots()).shots();
+            List<Integer> shots = new ObjectFinder(store, runner, methods.fusion(), keys.shots()).shots();
             try (FrameSource source = videos.apply(video);
                     ChunkedRecords masks =
                             new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::refined);
@@ -175,7 +175,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
                     .process(
                             video.video(),
                             sources,
-                            new ObjectFinder(store, runner, keys.shots()).shots(),
+                            new ObjectFinder(store, runner, methods.fusion(), keys.shots()).shots(),
                             video.config(),
                             progress);
         });

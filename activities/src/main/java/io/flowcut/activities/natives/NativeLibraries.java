@@ -106,6 +106,7 @@ public final class NativeLibraries {
                 opencv_imgcodecs.class,
                 WithoutWindows.class,
                 opencv_calib3d.class,
+                // The module video links it.
                 opencv_dnn.class,
                 opencv_video.class);
     }

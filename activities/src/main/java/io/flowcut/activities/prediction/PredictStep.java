@@ -1,7 +1,6 @@
 package io.flowcut.activities.prediction;
 
-import io.flowcut.activities.foreground.ObjectnessNetwork;
-import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
+import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.CoarseMask;
 import io.flowcut.activities.mask.CoarseMasks;
@@ -30,7 +29,7 @@ import java.util.Map;
  * model's input.
  */
 public final class PredictStep implements FrameStep<PredictStep.Clip> {
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
     /** Frames of a clip, as in training. */
     private static final int FRAMES = 2;
 
@@ -40,10 +39,10 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
     private final SharedModel model;
     private final Resampler scaler;
     private final ObjectFilter filter;
-    private final ObjectnessNetwork network = new ObjectnessNetwork();
+
     private final Map<Integer, RgbImage> held = new HashMap<>();
-    private final PropagatedFeatures looks = new PropagatedFeatures();
-    private final Map<Integer, Look> seen = new HashMap<>();
+    private final PropagatedFeatures propagation = new PropagatedFeatures();
+    private final Map<Integer, PatchDescriptors> seen = new HashMap<>();
 
     /**
      * A frame with those that the model sees beside it.
@@ -82,27 +81,27 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
         int first = Math.max(0, frame - frames + 1);
         held.keySet().removeIf(index -> index < PropagatedFeatures.frame(first));
         seen.keySet().removeIf(index -> index < PropagatedFeatures.frame(first));
-        ByteArrayOutputStream look = new ByteArrayOutputStream();
+        ByteArrayOutputStream descriptors = new ByteArrayOutputStream();
         ByteArrayOutputStream rgb = new ByteArrayOutputStream();
         for (int t = first; t < first + frames; t++) {
-            if (model.asksForLook()) {
-                look.writeBytes(PropagatedFeatures.scaled(look(t), model.width(), model.height()));
+            if (model.objectness().isPresent()) {
+                descriptors.writeBytes(PropagatedFeatures.scaled(descriptors(t), model.width(), model.height()));
             }
             rgb.writeBytes(picture(t).pixels());
         }
-        return new Clip(frame - first, new ClipFrames(rgb.toByteArray(), look.toByteArray()));
+        return new Clip(frame - first, new ClipFrames(rgb.toByteArray(), descriptors.toByteArray()));
     }
 
-    private Look look(int frame) {
-        Look look = seen.get(frame);
-        if (look == null) {
+    private PatchDescriptors descriptors(int frame) {
+        PatchDescriptors descriptors = seen.get(frame);
+        if (descriptors == null) {
             int first = PropagatedFeatures.frame(frame);
-            look = frame == first
-                    ? network.look(source.read(frame))
-                    : looks.moved(look(first), picture(first), picture(frame));
-            seen.put(frame, look);
+            descriptors = frame == first
+                    ? model.objectness().orElseThrow().descriptors(source.read(frame))
+                    : propagation.moved(descriptors(first), picture(first), picture(frame));
+            seen.put(frame, descriptors);
         }
-        return look;
+        return descriptors;
     }
 
     private RgbImage picture(int frame) {
@@ -150,7 +149,7 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
         return batch;
     }
 
-    /** The model takes the device, or all processors. */
+    /** The model takes the device, or all cores. */
     @Override
     public boolean sideBySide() {
         return false;
@@ -163,7 +162,7 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
 
     @Override
     public void close() {
-        looks.close();
+        propagation.close();
         source.close();
     }
 }

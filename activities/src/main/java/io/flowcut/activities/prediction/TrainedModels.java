@@ -1,9 +1,14 @@
 package io.flowcut.activities.prediction;
 
+import io.flowcut.activities.foreground.ObjectnessNetwork;
 import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.models.mask2former.ClipPrediction;
 import io.flowcut.activities.models.mask2former.ModelDescription;
 import io.flowcut.activities.models.mask2former.VideoMaskModel;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
@@ -17,24 +22,32 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Optional;
+import java.util.function.BiFunction;
 
-/** Models from folders, the model cache and S3. Thread-safe. */
-public final class TrainedModels implements AutoCloseable {
+/** Finds the models that {@code flowcut train} wrote, in folders, the model cache and S3, for the runtime to run. Thread-safe. */
+public final class TrainedModels {
     /** What a model consists of, as {@code TrainingSession.exportModel} writes it. */
     private static final List<String> FILES = List.of(ModelDescription.FILE, ModelDescription.WEIGHTS);
 
-    private final Function<Path, VideoMaskModel> loader;
-    private final Path cache;
+    private final ModelRuntime runtime;
+    private final BiFunction<Path, Placement, VideoMaskModel> loader;
+    private final ObjectnessNetwork objectness;
     private final Storage storage;
     private final Map<String, SharedModel> loaded = new HashMap<>();
 
     /**
-     * @param cache folder in which models are found by name
+     * @param runtime unloads the models when it is closed
+     * @param objectness gives patch descriptors to the models that need them
      */
-    public TrainedModels(Function<Path, VideoMaskModel> loader, Path cache, Storage storage) {
+    public TrainedModels(
+            ModelRuntime runtime,
+            BiFunction<Path, Placement, VideoMaskModel> loader,
+            ObjectnessNetwork objectness,
+            Storage storage) {
+        this.runtime = runtime;
         this.loader = loader;
-        this.cache = cache;
+        this.objectness = objectness;
         this.storage = storage;
     }
 
@@ -52,7 +65,15 @@ public final class TrainedModels implements AutoCloseable {
         try (WorkFolder work = new WorkFolder()) {
             // The weights are in memory afterwards.
             Path folder = folder(name, work.path());
-            SharedModel model = new SharedModel(digest(name, folder), loader.apply(folder));
+            String digest = digest(name, folder);
+            Network<VideoMaskModel> network =
+                    runtime.network(name, Engines.PYTORCH, placement -> loader.apply(folder, placement));
+            SharedModel model = network.inspect(one -> new SharedModel(
+                    digest,
+                    one.height(),
+                    one.width(),
+                    one.needsDescriptors() ? Optional.of(objectness) : Optional.empty(),
+                    network));
             loaded.put(name, model);
             return model;
         }
@@ -90,7 +111,9 @@ public final class TrainedModels implements AutoCloseable {
 
     private Location place(String name) {
         try {
-            return name.contains("/") ? Location.of(name) : Location.of(cache.resolve(name));
+            return name.contains("/")
+                    ? Location.of(name)
+                    : Location.of(runtime.cache().root().resolve(name));
         } catch (FlowCutException e) {
             throw missing(name, "not a folder, a file: URI, s3://bucket/prefix, or a name");
         }
@@ -132,45 +155,23 @@ public final class TrainedModels implements AutoCloseable {
         return new FlowCutException(ErrorType.MISSING_MODEL, "prediction.model: " + name + ": " + cause);
     }
 
-    /** A model that several threads use. */
-    public static final class SharedModel {
-        private final String digest;
-        private final VideoMaskModel model;
-
-        private SharedModel(String digest, VideoMaskModel model) {
-            this.digest = digest;
-            this.model = model;
-        }
-
-        /** SHA-256 over its files: what it predicts depends on nothing else. */
-        public String digest() {
-            return digest;
-        }
-
-        /** Height of its input in pixels. */
-        public int height() {
-            return model.height();
-        }
-
-        /** Width of its input in pixels. */
-        public int width() {
-            return model.width();
-        }
-
-        /** Whether clips need a look. */
-        public boolean asksForLook() {
-            return model.asksForLook();
-        }
-
+    /**
+     * A model that several threads use.
+     *
+     * @param digest SHA-256 over its files
+     * @param height of its input in pixels
+     * @param width of its input in pixels
+     * @param objectness gives the patch descriptors that its clips need; empty when they need none
+     */
+    public record SharedModel(
+            String digest,
+            int height,
+            int width,
+            Optional<ObjectnessNetwork> objectness,
+            Network<VideoMaskModel> network) {
         /** Predicts clips of one length; threads wait for one another. */
-        public synchronized List<ClipPrediction> predict(List<ClipFrames> clips) {
-            return model.predict(clips);
+        public List<ClipPrediction> predict(List<ClipFrames> clips) {
+            return network.run(clips.size() + " clips", model -> model.predict(clips));
         }
-    }
-
-    @Override
-    public synchronized void close() {
-        loaded.values().forEach(model -> model.model.close());
-        loaded.clear();
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class DistinctionTest {
     @Test
     void whatAllTokensHaveInCommonIsTakenAway() {
-        assertThat(Distinction.ofLook(new float[] {10, 1, 10, -1, 10, 0, 10, 0}, 4))
+        assertThat(Distinction.ofAppearance(new float[] {10, 1, 10, -1, 10, 0, 10, 0}, 4))
                 .containsExactly(new float[] {0, 1, 0, -1, 0, 0, 0, 0}, offset(1e-6f));
     }
 

@@ -3,15 +3,16 @@ package io.flowcut.activities.features;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import ai.djl.Device;
 import io.flowcut.activities.flow.FlowColourWheel;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.TinyModels;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FeaturesConfig;
@@ -61,9 +62,8 @@ class NetworkFeaturesTest {
             }
         }
         Tensor input = new Tensor(new long[] {1, 3, picture.height(), picture.width()}, values);
-        try (Network network =
-                Network.load(new Engines(0), Golden.folder("vit"), "model", Engines.PYTORCH, Device.cpu())) {
-            return network.run(List.of(input)).values();
+        try (Network<Graph> network = Runtimes.graph(Golden.folder("vit"), Engines.PYTORCH)) {
+            return Runtimes.run(network, List.of(input)).values();
         }
     }
 

@@ -3,12 +3,13 @@ package io.flowcut.activities.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import ai.djl.Device;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.TinyModels;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
@@ -45,9 +46,8 @@ class NetworkFlowTest {
 
     /** What the network itself makes of one picture pair whose sides are multiples of 8, in [-1, 1]. */
     private static Tensor expected(RgbImage from, RgbImage to) {
-        try (Network network =
-                Network.load(new Engines(0), Golden.folder("raft"), "model", Engines.PYTORCH, Device.cpu())) {
-            return network.run(List.of(symmetric(from), symmetric(to)));
+        try (Network<Graph> network = Runtimes.graph(Golden.folder("raft"), Engines.PYTORCH)) {
+            return Runtimes.run(network, List.of(symmetric(from), symmetric(to)));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
 import java.io.IOException;
@@ -20,8 +21,7 @@ class FusionTest {
     @AutoClose
     private final PlaneFilter filter = new PlaneFilter();
 
-    @AutoClose
-    private final Fusion fusion = new Fusion();
+    private final Fusion fusion = new Fusion(Runtimes.FUSION);
 
     @BeforeAll
     static void loadLibraries() {
@@ -55,7 +55,7 @@ class FusionTest {
     }
 
     @Test
-    void whatMovesStaysAlsoWhereTheLookDoesNotKnowIt() {
+    void whatMovesStaysAlsoWhereObjectnessDoesNotKnowIt() {
         assertThat(decided(new PannedShot(2, 60, 64, 68, 72, 76, 80, 84, 88, 92, 96), 0))
                 .allSatisfy(FusionTest::assertFound);
     }
@@ -68,7 +68,7 @@ class FusionTest {
     }
 
     @Test
-    void withoutALookTheRulesDecide() {
+    void withoutObjectnessTheRulesDecide() {
         PannedShot shot = new PannedShot(2, 60, 70, 80);
         ShotForeground found = ShotForeground.of(shot.cells(), shot.tokens(), shot.background(), filter)
                 .orElseThrow();
@@ -78,14 +78,13 @@ class FusionTest {
     @Test
     void theNetworkTakesAnySizeAndAnswersTheSameWhateverItSawBefore() {
         float[] plane = new PannedShot(0, 10).plane(0, 36, 212);
-        try (FusionNetwork network = new FusionNetwork()) {
-            float[] first = network.process(Collections.nCopies(16, plane), 212, 36);
-            assertThat(network.process(Collections.nCopies(16, new float[4 * 216]), 4, 216))
-                    .hasSize(4 * 216);
-            assertThat(network.process(Collections.nCopies(16, plane), 212, 36))
-                    .hasSize(plane.length)
-                    .isEqualTo(first);
-        }
+        FusionNetwork network = Runtimes.FUSION;
+        float[] first = network.process(Collections.nCopies(16, plane), 212, 36);
+        assertThat(network.process(Collections.nCopies(16, new float[4 * 216]), 4, 216))
+                .hasSize(4 * 216);
+        assertThat(network.process(Collections.nCopies(16, plane), 212, 36))
+                .hasSize(plane.length)
+                .isEqualTo(first);
     }
 
     /** Fails as well when the cues are no longer those that the network learned from. */

@@ -3,55 +3,69 @@ package io.flowcut.activities.foreground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.instances.InstanceEmbeddings;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.mask2former.ModelDescription;
+import io.flowcut.activities.models.runtime.Graph;
+import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.NpyArray;
+import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class ObjectnessNetworkTest {
     private static final int ROWS = 21;
     private static final int COLUMNS = 37;
 
-    /** Patch by patch, a disc with stripes before a soft ground. */
-    private static float[] patches() {
-        int side = VisionTransformer.PATCH;
-        float[] pixels = new float[3 * side * side * ROWS * COLUMNS];
+    @BeforeAll
+    static void loadLibraries() {
+        NativeLibraries.load();
+    }
+
+    /** A disc with stripes before a soft ground. */
+    private static RgbImage disc() {
+        int width = 14 * COLUMNS;
+        byte[] pixels = new byte[3 * width * 14 * ROWS];
         for (int i = 0; i < pixels.length / 3; i++) {
-            int patch = i / (side * side);
-            int x = patch % COLUMNS * side + i % side;
-            int y = patch / COLUMNS * side + i / side % side;
+            int x = i % width;
+            int y = i / width;
             boolean disc = (x - 300) * (x - 300) + (y - 150) * (y - 150) < 80 * 80;
             double red = disc ? 200 + 40 * Math.sin(x / 9.0) : 90 + 30 * Math.sin(y / 50.0);
             double green = disc ? 120 + 40 * Math.sin(y / 11.0) : 140 + 40 * Math.sin(x / 70.0);
             double blue = disc ? 40 : 100 + y / 4.0;
-            pixels[3 * i] = (float) Math.floor(red) / 255;
-            pixels[3 * i + 1] = (float) Math.floor(green) / 255;
-            pixels[3 * i + 2] = (float) Math.floor(blue) / 255;
+            pixels[3 * i] = (byte) (int) red;
+            pixels[3 * i + 1] = (byte) (int) green;
+            pixels[3 * i + 2] = (byte) (int) blue;
         }
-        return pixels;
+        return new RgbImage(width, 14 * ROWS, pixels);
     }
 
     /** The golden features are those of Hugging Face's Dinov2Model, facebook/dinov2-small, of every seventh patch. */
     @Test
-    void featuresAreThoseOfDinov2AsFarAsFourBitsAllow() throws Exception {
+    void featuresAreThoseOfDinov2AsFarAsQuantisationAllows() throws Exception {
         float[] expected = NpyArray.read(
                         Path.of(Objects.requireNonNull(ObjectnessNetworkTest.class.getResource("/objects/dinov2.npy"))
                                 .toURI()))
                 .values();
+        ModelCard card = ShippedModel.OBJECTNESS.card();
+        Tensor image = new ImageTensor(card.input()).of(List.of(disc()), 14 * ROWS, 14 * COLUMNS);
         float[] features;
-        try (InputStream in =
-                Objects.requireNonNull(ObjectnessNetworkTest.class.getResourceAsStream("/model/objectness.bin"))) {
-            ByteBuffer weights = ByteBuffer.wrap(in.readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
-            features = new VisionTransformer(weights).process(patches(), ROWS, COLUMNS);
+        try (Network<Graph> network = Runtimes.CPU.network(ShippedModel.OBJECTNESS)) {
+            features = Runtimes.run(network, List.of(image)).values();
         }
-        int width = VisionTransformer.WIDTH;
+        int width = card.dimension();
         double product = 0;
         double squares = 0;
         double expectedSquares = 0;
@@ -63,7 +77,32 @@ class ObjectnessNetworkTest {
             squares += feature * feature;
             expectedSquares += expected[i] * expected[i];
         }
-        assertThat(product / Math.sqrt(squares * expectedSquares)).isGreaterThan(0.9);
+        // The checkpoint has 0.91; 8-bit matrix products cost another 0.02.
+        assertThat(product / Math.sqrt(squares * expectedSquares)).isGreaterThan(0.88);
+    }
+
+    @Test
+    void theShippedNetworksTakeAtMost25Megabytes() {
+        assertThat(ShippedModel.OBJECTNESS.read().length + ShippedModel.FUSION.read().length)
+                .isLessThan(25_000_000);
+    }
+
+    @Test
+    void descriptorsAreTheSameOnAnyNumberOfThreads() throws Exception {
+        byte[] expected = Runtimes.OBJECTNESS.descriptors(disc()).values();
+        try (ModelRuntime other = new ModelRuntime(Runtimes.CPU.cache(), "cpu", 5)) {
+            ObjectnessNetwork network = new ObjectnessNetwork(other);
+            assertThat(IntStream.range(0, 3)
+                            .parallel()
+                            .mapToObj(i -> network.descriptors(disc()).values()))
+                    .allSatisfy(values -> assertThat(values).isEqualTo(expected));
+        }
+    }
+
+    @Test
+    void aModelThatAnEarlierReleaseTrainedIsStillAccepted() {
+        ModelDescription released = ModelDescription.read(Golden.shared().resolve("released/d3953f2/model"));
+        assertThat(released.look()).isEqualTo(ObjectnessNetwork.checkpoint());
     }
 
     @Test
@@ -73,9 +112,8 @@ class ObjectnessNetworkTest {
         RgbImage truth = Pictures.read(davis.resolve("Annotations/480p/bear/00010.png"));
         float[] objectness;
         try (PlaneFilter filter = new PlaneFilter()) {
-            objectness = new ObjectnessNetwork()
-                    .process(picture, ROWS, COLUMNS, filter)
-                    .objectness();
+            objectness =
+                    Runtimes.OBJECTNESS.process(picture, ROWS, COLUMNS, filter).objectness();
         }
         int both = 0;
         int either = 0;
@@ -98,9 +136,8 @@ class ObjectnessNetworkTest {
         int rows = FrameTokens.along(picture.height(), picture.width(), picture.height(), COLUMNS);
         float[] embeddings;
         try (PlaneFilter filter = new PlaneFilter()) {
-            embeddings = new ObjectnessNetwork()
-                    .process(picture, rows, COLUMNS, filter)
-                    .embeddings();
+            embeddings =
+                    Runtimes.OBJECTNESS.process(picture, rows, COLUMNS, filter).embeddings();
         }
         // By whether both are of one woman: pairs of patches near each other, and those whose embeddings are far apart.
         int[] pairs = new int[2];

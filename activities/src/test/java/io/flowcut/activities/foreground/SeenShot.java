@@ -6,6 +6,7 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.flow.FlowStep;
 import io.flowcut.activities.flow.FramePairing;
 import io.flowcut.activities.step.StepRecords;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.ArtifactRef;
@@ -76,7 +77,7 @@ record SeenShot(List<FlowPair> cells, List<FrameTokens> tokens, Background backg
                 .map(record -> CoarseFlow.decode(record).flow())
                 .toList();
         TokensStep looking =
-                new TokensStep(video, all, pairing, clip, StepRecords.open(flow), Optional.of(new ObjectnessNetwork()));
+                new TokensStep(video, all, pairing, clip, StepRecords.open(flow), Optional.of(Runtimes.OBJECTNESS));
         List<FrameTokens> tokens =
                 StepRecords.of(looking, all).stream().map(FrameTokens::decode).toList();
         Background background =

@@ -15,6 +15,7 @@ import io.flowcut.activities.step.Records;
 import io.flowcut.activities.step.StepRecords;
 import io.flowcut.activities.storage.FileArtifactStore;
 import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.FrameRange;
@@ -70,7 +71,8 @@ class ObjectFinderTest {
 
     /** A finder for a video that it does not know. */
     private ObjectFinder finder() {
-        return new ObjectFinder(store, new FrameRunner(FrameWorkers.none()), StepKey.of("shots", ++shots));
+        return new ObjectFinder(
+                store, new FrameRunner(FrameWorkers.none()), Runtimes.FUSION, StepKey.of("shots", ++shots));
     }
 
     private List<CoarseMasks> find(PannedShot shot, int length) {
@@ -195,7 +197,7 @@ class ObjectFinderTest {
                 .putInt(9)
                 .array();
         store.write(key.hex(), out -> Records.append(out, starts));
-        ObjectFinder finder = new ObjectFinder(store, new FrameRunner(FrameWorkers.none()), key);
+        ObjectFinder finder = new ObjectFinder(store, new FrameRunner(FrameWorkers.none()), Runtimes.FUSION, key);
         finder.process(chunks, Optional.of(shot::source), progress);
         List<ArtifactRef> whole = chunks.stream()
                 .map(chunk -> store.find(chunk.objects().hex()).orElseThrow())

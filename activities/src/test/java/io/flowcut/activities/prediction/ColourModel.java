@@ -35,7 +35,7 @@ public final class ColourModel implements VideoMaskModel {
     }
 
     @Override
-    public boolean asksForLook() {
+    public boolean needsDescriptors() {
         return false;
     }
 

@@ -10,10 +10,13 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.training.input.RedBoxes;
 import io.flowcut.activities.video.VideoIndex;
@@ -58,8 +61,12 @@ class PredictionTest {
         config = new PredictionConfig(files.toString(), 3, 0.3);
     }
 
-    private TrainedModels models() {
-        return new TrainedModels(path -> model, folder.resolve("cache"), storage);
+    private ModelRuntime runtime() {
+        return new ModelRuntime(new ModelCache(folder.resolve("cache")), "cpu", 0);
+    }
+
+    private TrainedModels models(ModelRuntime runtime) {
+        return new TrainedModels(runtime, (path, placement) -> model, Runtimes.OBJECTNESS, storage);
     }
 
     private void assertTrue(List<Track> tracks) {
@@ -75,7 +82,8 @@ class PredictionTest {
 
     @Test
     void tracksOfAWholeVideoFollowItsObjects() {
-        try (TrainedModels models = models()) {
+        try (ModelRuntime runtime = runtime()) {
+            TrainedModels models = models(runtime);
             VideoPredictor predictor =
                     new VideoPredictor(models.open(config.model()), info -> VideoIndex.open(info, storage), config);
             int[] alive = new int[1];
@@ -89,9 +97,9 @@ class PredictionTest {
 
     @Test
     void aFrameIsSeenTogetherWithTheOneBeforeHoweverManyAreAskedForAtATime() {
-        try (TrainedModels models = models();
-                PredictStep step = step(models, 1);
-                PredictStep same = step(models, 3)) {
+        try (ModelRuntime runtime = runtime();
+                PredictStep step = step(models(runtime), 1);
+                PredictStep same = step(models(runtime), 3)) {
             List<PredictStep.Clip> clips = new ArrayList<>();
             for (int t = 0; t < FRAMES; t++) {
                 clips.add(same.read(t));
@@ -126,14 +134,15 @@ class PredictionTest {
         Path named = Files.createDirectories(folder.resolve("cache/mine"));
         Files.copy(folder.resolve("model/model.json"), named.resolve("model.json"));
         Files.copy(folder.resolve("model/model.safetensors"), named.resolve("model.safetensors"));
-        try (TrainedModels models = models()) {
+        try (ModelRuntime runtime = runtime()) {
+            TrainedModels models = models(runtime);
             SharedModel byName = models.open("mine");
             assertThat(models.open("mine")).isSameAs(byName);
             assertThat(models.open(config.model()).digest()).isEqualTo(byName.digest());
             assertThat(models.open(folder.resolve("model").toUri().toString()).digest())
                     .isEqualTo(byName.digest());
             Files.writeString(named.resolve("model.safetensors"), "other weights");
-            assertThat(models().open("mine").digest()).isNotEqualTo(byName.digest());
+            assertThat(models(runtime).open("mine").digest()).isNotEqualTo(byName.digest());
             for (String missing : List.of("nobody", folder.resolve("video0").toString())) {
                 assertThatThrownBy(() -> models.check(missing))
                         .isInstanceOfSatisfying(
@@ -155,24 +164,22 @@ class PredictionTest {
                 Files.copy(folder.resolve("model").resolve(file), there.resolve(file));
             }
             Path[] loadedFrom = new Path[1];
-            try (TrainedModels models = new TrainedModels(
-                            path -> {
-                                loadedFrom[0] = path;
-                                assertThat(path.resolve("model.safetensors")).hasContent("weights");
-                                return model;
-                            },
-                            folder.resolve("cache"),
-                            remote);
-                    TrainedModels local = models()) {
-                String digest =
-                        models.open("s3://" + S3Server.BUCKET + "/models/a").digest();
-                assertThat(digest).isEqualTo(local.open(config.model()).digest());
-                assertThat(loadedFrom[0]).doesNotExist();
-                assertThatThrownBy(() -> models.open("s3://" + S3Server.BUCKET + "/models/b"))
-                        .isInstanceOfSatisfying(
-                                FlowCutException.class,
-                                e -> assertThat(e.type()).isEqualTo(ErrorType.MISSING_MODEL));
-            }
+            TrainedModels models = new TrainedModels(
+                    Runtimes.CPU,
+                    (path, placement) -> {
+                        loadedFrom[0] = path;
+                        assertThat(path.resolve("model.safetensors")).hasContent("weights");
+                        return model;
+                    },
+                    Runtimes.OBJECTNESS,
+                    remote);
+            TrainedModels local = models(Runtimes.CPU);
+            String digest = models.open("s3://" + S3Server.BUCKET + "/models/a").digest();
+            assertThat(digest).isEqualTo(local.open(config.model()).digest());
+            assertThat(loadedFrom[0]).doesNotExist();
+            assertThatThrownBy(() -> models.open("s3://" + S3Server.BUCKET + "/models/b"))
+                    .isInstanceOfSatisfying(
+                            FlowCutException.class, e -> assertThat(e.type()).isEqualTo(ErrorType.MISSING_MODEL));
         }
     }
 }

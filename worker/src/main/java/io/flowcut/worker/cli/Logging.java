@@ -46,6 +46,8 @@ final class Logging {
         console.addFilter(threshold);
         start(console, context, debug ? PATTERN : "flowcut: %msg%n%nopex");
         (debug ? root : ours).addAppender(console);
+        // It warns that it has no CUDA on every machine without a GPU; Devices says so where it matters.
+        context.getLogger("ai.djl.onnxruntime.engine.OrtEngine").setLevel(debug ? Level.INFO : Level.ERROR);
         // gRPC logs through java.util.logging, whose console handler would write around all this.
         java.util.logging.Logger.getLogger("io.grpc").setLevel(java.util.logging.Level.SEVERE);
     }

@@ -13,11 +13,12 @@ public record ModelsConfig(
         String cache,
 
         @Setting(
-                value = "where models run; auto = the first GPU, or the processor where there is none",
+                value =
+                        "where networks run; auto = the first GPU if the engine can use it, else the CPU; gpu fails rather than fall back",
                 pattern = ComputeDevice.PATTERN)
         String device,
 
-        @Setting(value = "threads that one model may use; 0 = one per processor", min = 0, max = 256)
+        @Setting(value = "threads that one model may use; 0 = one per core", min = 0, max = 256)
         int threads) {
     public static final ModelsConfig DEFAULT = new ModelsConfig("", "auto", 0);
 

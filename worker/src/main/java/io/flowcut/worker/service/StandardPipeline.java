@@ -3,11 +3,10 @@ package io.flowcut.worker.service;
 import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.LabelFiles;
-import io.flowcut.activities.features.FeatureExtractor;
 import io.flowcut.activities.features.NetworkFeatures;
 import io.flowcut.activities.flow.DisFlow;
-import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.flow.NetworkFlow;
+import io.flowcut.activities.foreground.FusionNetwork;
 import io.flowcut.activities.foreground.ObjectnessNetwork;
 import io.flowcut.activities.instances.sam.SamRefiner;
 import io.flowcut.activities.label.ChunkActivitiesImpl;
@@ -16,9 +15,9 @@ import io.flowcut.activities.label.DatasetActivitiesImpl;
 import io.flowcut.activities.label.VideoActivitiesImpl;
 import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
 import io.flowcut.activities.models.mask2former.VideoMaskModel;
-import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.prediction.TrainedModels;
 import io.flowcut.activities.step.FrameRunner;
@@ -42,26 +41,23 @@ import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
-import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps as this program has them. By default flow is OpenCV's, and objects are found by their motion and their look; a request
+ * The steps as this program has them. By default flow is OpenCV's, and objects are found by motion and objectness; a request
  * may name networks for flow and features, or a trained model, in their place.
  */
 public class StandardPipeline implements Pipeline {
-    /** Bytes of decoded pictures that steps share: 200 frames at 854x480, less in a small heap. */
+    /** Bytes of decoded frames that steps share: 200 frames at 854x480, less in a small heap. */
     private static final long RECENT_FRAMES =
             Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
 
@@ -73,28 +69,31 @@ public class StandardPipeline implements Pipeline {
         tracking = new TrackingServer(environment, versions.flowcut(), versions.git());
     }
 
-    /** Loads a model that {@code flowcut train} wrote, on the device that the configuration names. */
-    protected VideoMaskModel loadModel(Path folder, ModelsConfig config) {
-        ComputeDevice device = ComputeDevice.resolve("models.device", config.device());
-        return DjlVideoMaskModel.load(new Engines(config.threads()), folder, device);
+    /** Loads a model that {@code flowcut train} wrote. */
+    protected VideoMaskModel loadModel(Path folder, Placement placement) {
+        return DjlVideoMaskModel.load(folder, placement);
     }
 
     /** What trains models and judges them. */
-    protected TrainingBackend trainingBackend(Storage storage, ModelsConfig config) {
-        return new StandardTraining(storage, config);
+    protected TrainingBackend trainingBackend(Storage storage, ModelsConfig config, ObjectnessNetwork objectness) {
+        return new StandardTraining(storage, config, objectness);
     }
 
     @Override
     public Steps open(Storage storage, FlowCutConfig config) {
-        TrainedModels trained = new TrainedModels(
-                folder -> loadModel(folder, config.models()),
-                config.models().open().root(),
-                storage);
-        ModelSteps models = new ModelSteps(config.models());
+        ModelsConfig models = config.models();
+        // A GPU that is asked for is looked for at once; auto waits for the first network.
+        ModelRuntime runtime = new ModelRuntime(models.open(), models.device(), models.threads());
+        LoggerFactory.getLogger(StandardPipeline.class)
+                .info(
+                        "models: device {}, cache {}",
+                        models.device(),
+                        runtime.cache().root());
+        ChunkKeys.Methods methods = methods(runtime, storage);
         FrameWorkers workers = FrameWorkers.of(
                 Runtime.getRuntime().availableProcessors(), config.worker().memoryBytes());
-        List<Object> activities = new ArrayList<>(activities(storage, models, trained, workers));
-        activities.addAll(trainingActivities(storage, trainingBackend(storage, config.models())));
+        List<Object> activities = new ArrayList<>(activities(storage, methods, workers));
+        activities.addAll(trainingActivities(storage, trainingBackend(storage, models, methods.objectness())));
         return new Steps() {
             @Override
             public List<Object> activities() {
@@ -108,28 +107,54 @@ public class StandardPipeline implements Pipeline {
 
             @Override
             public void check(PipelineConfig run) {
-                models.check(run);
-                if (run.prediction().named()) {
-                    trained.check(run.prediction().model());
-                }
+                checkModels(run, runtime, methods.trained());
             }
 
             @Override
             public void close() {
                 workers.close();
-                models.close();
-                trained.close();
+                runtime.close();
             }
         };
     }
 
-    private static List<Object> activities(
-            Storage storage, ModelSteps models, TrainedModels trained, FrameWorkers workers) {
+    private ChunkKeys.Methods methods(ModelRuntime runtime, Storage storage) {
+        ObjectnessNetwork objectness = new ObjectnessNetwork(runtime);
+        return new ChunkKeys.Methods(
+                flow -> flow.byNetwork() ? new NetworkFlow(flow, runtime) : new DisFlow(flow),
+                features -> new NetworkFeatures(features, runtime),
+                outline -> new SamRefiner(runtime, outline.model(), new DisFlow(FlowConfig.DEFAULT)),
+                objectness,
+                new FusionNetwork(runtime),
+                new TrainedModels(runtime, this::loadModel, objectness, storage));
+    }
+
+    /** Checks that the models of a run are there and that their engines have a device, and logs what will run where. */
+    private static void checkModels(PipelineConfig run, ModelRuntime runtime, TrainedModels trained) {
+        Logger log = LoggerFactory.getLogger(StandardPipeline.class);
+        if (run.objectsByLook()) {
+            log.info("objectness and fusion: on {}", runtime.describe(Engines.ONNX_RUNTIME));
+        }
+        if (run.flow().byNetwork()) {
+            log.info(runtime.describe(run.flow().model(), ModelCard.Kind.FLOW));
+        }
+        if (run.features().byNetwork()) {
+            log.info(runtime.describe(run.features().model(), ModelCard.Kind.FEATURES));
+        }
+        if (run.outline().byNetwork()) {
+            log.info(runtime.describe(run.outline().model(), ModelCard.Kind.OUTLINE));
+        }
+        if (run.prediction().named()) {
+            trained.check(run.prediction().model());
+            log.info("prediction: {} on {}", run.prediction().model(), runtime.describe(Engines.PYTORCH));
+        }
+    }
+
+    private static List<Object> activities(Storage storage, ChunkKeys.Methods methods, FrameWorkers workers) {
         ArtifactStore store = storage.artifacts();
         FrameRunner runner = new FrameRunner(workers);
         Function<VideoInfo, FrameSource> videos = new RecentFrames(videos(storage), RECENT_FRAMES)::open;
-        ChunkKeys.Methods methods = new ChunkKeys.Methods(
-                models::flow, models::features, models::outlines, new ObjectnessNetwork(), trained);
+
         return List.of(
                 new ChunkActivitiesImpl(store, storage.scratch(), runner, videos, methods),
                 new VideoActivitiesImpl(new VideoProber(storage), store, runner, videos, methods),
@@ -147,67 +172,5 @@ public class StandardPipeline implements Pipeline {
 
     private static Function<VideoInfo, FrameSource> videos(Storage storage) {
         return video -> WorkingFrames.open(video, storage);
-    }
-
-    /** Makes the estimators and extractors that requests ask for. Models are touched when the first request asks for one. */
-    private static final class ModelSteps implements AutoCloseable {
-        private static final Logger log = LoggerFactory.getLogger(StandardPipeline.class);
-
-        private final ModelsConfig config;
-        private Optional<ModelRuntime> runtime = Optional.empty();
-
-        /**
-         * @throws io.flowcut.workflows.error.FlowCutException of type Config when a GPU is asked for and there is none
-         */
-        ModelSteps(ModelsConfig config) {
-            this.config = config;
-            // A GPU is looked for at once; auto waits for the first model, so that runs without one load nothing.
-            String device =
-                    config.device().startsWith("gpu") ? runtime().device().toString() : config.device();
-            log.info("models: device {}, cache {}", device, config.open().root());
-        }
-
-        /**
-         * Looks whether the models that a run needs are there and logs what will run where.
-         *
-         * @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when one is not
-         */
-        void check(PipelineConfig run) {
-            if (run.flow().byNetwork()) {
-                log.info(runtime().describe(run.flow().model(), ModelCard.Kind.FLOW));
-            }
-            if (run.features().byNetwork()) {
-                log.info(runtime().describe(run.features().model(), ModelCard.Kind.FEATURES));
-            }
-            if (run.outline().byNetwork()) {
-                log.info(runtime().describe(run.outline().model(), ModelCard.Kind.OUTLINE));
-            }
-        }
-
-        FlowEstimator flow(FlowConfig flow) {
-            return flow.byNetwork() ? new NetworkFlow(flow, runtime()) : new DisFlow(flow);
-        }
-
-        SamRefiner outlines(OutlineConfig outline) {
-            return new SamRefiner(
-                    runtime().open(outline.model(), ModelCard.Kind.OUTLINE), new DisFlow(FlowConfig.DEFAULT));
-        }
-
-        FeatureExtractor features(FeaturesConfig features) {
-            return new NetworkFeatures(features, runtime());
-        }
-
-        private synchronized ModelRuntime runtime() {
-            if (runtime.isEmpty()) {
-                runtime = Optional.of(new ModelRuntime(config.open(), config.device(), config.threads()));
-            }
-            return runtime.get();
-        }
-
-        @Override
-        public synchronized void close() {
-            runtime.ifPresent(ModelRuntime::close);
-            runtime = Optional.empty();
-        }
     }
 }

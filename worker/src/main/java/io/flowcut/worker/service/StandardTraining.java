@@ -1,9 +1,12 @@
 package io.flowcut.worker.service;
 
 import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.foreground.ObjectnessNetwork;
 import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
 import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.Devices;
 import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.prediction.TrainedModels;
 import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.storage.Storage;
@@ -34,18 +37,22 @@ import java.util.function.Function;
 
 /** Training as this program has it: assembled datasets, and the video mask model by DJL's PyTorch engine. */
 final class StandardTraining implements TrainingBackend {
-    /** Segments of a validation at most: enough for a stable figure, and done in about a minute. */
+    /** Segments of a validation at most: enough for a stable metric, and done in about a minute. */
     private static final int VALIDATION_SEGMENTS = 200;
 
     /** Lowest score of an object in a validation; average precision needs unsure objects as well. */
     private static final double VALIDATION_SCORE = 0.05;
 
+    private static final String DEVICE_KEY = "training.device";
+
     private final Storage storage;
     private final ModelsConfig models;
+    private final ObjectnessNetwork objectness;
     private final Engines engines;
 
     /** @param models where weights to start from lie, and how many threads a network may use */
-    StandardTraining(Storage storage, ModelsConfig models) {
+    StandardTraining(Storage storage, ModelsConfig models, ObjectnessNetwork objectness) {
+        this.objectness = objectness;
         this.storage = storage;
         this.models = models;
         engines = new Engines(models.threads());
@@ -53,7 +60,7 @@ final class StandardTraining implements TrainingBackend {
 
     @Override
     public ClipSource clips(String dataset, TrainingConfig config) {
-        return DatasetClips.open(dataset, config, storage);
+        return DatasetClips.open(dataset, config, storage, objectness);
     }
 
     @Override
@@ -61,8 +68,8 @@ final class StandardTraining implements TrainingBackend {
         return DjlTrainingSession.open(engines, config, clips, device(config), backbone(config));
     }
 
-    private static ComputeDevice device(TrainingConfig config) {
-        return ComputeDevice.resolve("training.device", config.loop().device());
+    private ComputeDevice device(TrainingConfig config) {
+        return new Devices(DEVICE_KEY, config.loop().device(), engines).of(Engines.PYTORCH);
     }
 
     /** Weights that the backbone starts from. */
@@ -120,10 +127,9 @@ final class StandardTraining implements TrainingBackend {
     }
 
     private <T> T withModel(Path folder, TrainingConfig config, Function<SharedModel, T> work) {
-        try (TrainedModels loaded = new TrainedModels(
-                path -> DjlVideoMaskModel.load(engines, path, device(config)),
-                models.open().root(),
-                storage)) {
+        try (ModelRuntime runtime =
+                new ModelRuntime(models.open(), DEVICE_KEY, config.loop().device(), models.threads())) {
+            TrainedModels loaded = new TrainedModels(runtime, DjlVideoMaskModel::load, objectness, storage);
             return work.apply(loaded.open(folder.toString()));
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.models.mask2former.VideoMaskModel;
+import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.activities.prediction.ColourModel;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.FileTree;
@@ -13,7 +14,6 @@ import io.flowcut.activities.training.input.RedBoxes;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.cli.ExitCode;
 import io.flowcut.worker.cli.Terminal;
-import io.flowcut.worker.config.ModelsConfig;
 import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,7 +42,7 @@ class PredictEndToEndTest {
         Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err), false);
         return new FlowCut(terminal, Map.of(), new StandardPipeline(Map.of()) {
                     @Override
-                    protected VideoMaskModel loadModel(Path folder, ModelsConfig config) {
+                    protected VideoMaskModel loadModel(Path folder, Placement placement) {
                         return model;
                     }
                 })

@@ -1,5 +1,6 @@
 package io.flowcut.worker.training;
 
+import io.flowcut.activities.foreground.ObjectnessNetwork;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.FakeTraining;
 import io.flowcut.activities.training.run.TrainingBackend;
@@ -24,7 +25,8 @@ final class TrainingProgram {
     private static StandardPipeline pipeline(Map<String, String> environment, FakeTraining training) {
         return new StandardPipeline(environment) {
             @Override
-            protected TrainingBackend trainingBackend(Storage storage, ModelsConfig config) {
+            protected TrainingBackend trainingBackend(
+                    Storage storage, ModelsConfig config, ObjectnessNetwork objectness) {
                 return training.storing(storage.artifacts());
             }
         };

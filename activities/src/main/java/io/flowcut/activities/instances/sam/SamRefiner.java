@@ -2,19 +2,28 @@ package io.flowcut.activities.instances.sam;
 
 import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.mask.FrameMask;
+import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 
 /** Refines the masks of FlowCut's objects with SAM 2.1, shot by shot. Not thread-safe. */
 public final class SamRefiner implements AutoCloseable {
 
-    private final ModelRuntime.Model model;
+    private final Model<Sam> model;
     private final FlowEstimator flow;
 
-    /** @param model closed with this, as is the estimator */
-    public SamRefiner(ModelRuntime.Model model, FlowEstimator flow) {
-        this.model = model;
+    /**
+     * @param name of the model in the cache, or its folder
+     * @param flow closed with this
+     */
+    public SamRefiner(ModelRuntime runtime, String name, FlowEstimator flow) {
+        model = runtime.open(
+                name,
+                ModelCard.Kind.OUTLINE,
+                (folder, placement) -> Sam.load(placement.newManager(), folder.modelFile()));
         this.flow = flow;
     }
 

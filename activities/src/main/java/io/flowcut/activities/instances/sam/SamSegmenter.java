@@ -4,11 +4,12 @@ import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.ImageTensor;
-import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.sam2.ImageEmbedding;
 import io.flowcut.activities.models.sam2.Memory;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
+import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
     /** Views that are kept as SAM sees them, 3 MB each. */
     private static final int KEPT = 36;
 
-    private final ModelRuntime.Model model;
+    private final Model<Sam> model;
     private final List<RgbImage> frames;
     private final Runnable alive;
     private final ImageTensor tensors;
@@ -40,7 +41,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
      * @param model stays open
      * @param alive run before each question; may throw to end the work
      */
-    SamSegmenter(ModelRuntime.Model model, List<RgbImage> frames, Runnable alive) {
+    SamSegmenter(Model<Sam> model, List<RgbImage> frames, Runnable alive) {
         this.model = model;
         this.frames = frames;
         this.alive = alive;
@@ -55,7 +56,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
         ImageEmbedding picture = see(crop);
         List<Proposal> proposals = new ArrayList<>();
         for (Prompt prompt : prompts.prompts(filter)) {
-            proposals.addAll(model.draw(sam -> sam.propose(picture, prompt)));
+            proposals.addAll(model.run("an image", sam -> sam.propose(picture, prompt)));
         }
         return prompts.answer(proposals).map(answer -> drawn(crop, answer));
     }
@@ -69,7 +70,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
                 .map(this::memory)
                 .toList();
         ImageEmbedding picture = see(crop);
-        List<Proposal> proposals = model.draw(sam -> sam.follow(picture, shown, others));
+        List<Proposal> proposals = model.run("an image", sam -> sam.follow(picture, shown, others));
         return drawn(crop, Collections.max(proposals, Comparator.comparingDouble(Proposal::score)));
     }
 
@@ -80,7 +81,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
     private Memory memory(SamMask drawn) {
         return memories.computeIfAbsent(drawn, key -> {
             ImageEmbedding picture = see(drawn.crop());
-            return model.draw(sam -> sam.remember(picture, drawn.proposal()));
+            return model.run("an image", sam -> sam.remember(picture, drawn.proposal()));
         });
     }
 
@@ -90,7 +91,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
             Box box = crop.box();
             RgbImage part = new RgbImage(box.width(), box.height(), box.cut(frame.pixels(), frame.width(), 3));
             Tensor stretched = tensors.of(List.of(part), SIDE, SIDE);
-            return model.draw(sam -> sam.see(stretched));
+            return model.run("an image", sam -> sam.see(stretched));
         });
         if (seen.size() > KEPT) {
             seen.remove(seen.keySet().iterator().next());

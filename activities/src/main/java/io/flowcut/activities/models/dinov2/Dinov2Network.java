@@ -8,16 +8,15 @@ import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
-/**
- * A network of the Hugging Face hub that FlowCut computes by itself, from the weights that its authors published. Not
- * thread-safe.
- */
-public final class Dinov2Network implements AutoCloseable {
+/** DINOv2 from the weights that its authors published. Not thread-safe. */
+public final class Dinov2Network implements TensorNetwork {
     private final NDManager manager;
     private final Dinov2 network;
     private final Optional<SideBySide> sideBySide;
@@ -50,11 +49,14 @@ public final class Dinov2Network implements AutoCloseable {
         }
     }
 
-    /** Features (B, tokens, features) of pictures (B, 3, H, W). */
-    public Tensor run(Tensor pictures) {
-        return sideBySide.isPresent() && pictures.length(0) > 1
-                ? sideBySide.get().run(pictures, this::compute)
-                : compute(pictures);
+    /** Features (B, tokens, features) of images (B, 3, H, W). */
+    @Override
+    public List<Tensor> run(List<Tensor> inputs) {
+        Tensor images = inputs.get(0);
+        return List.of(
+                sideBySide.isPresent() && images.length(0) > 1
+                        ? sideBySide.get().run(images, this::compute)
+                        : compute(images));
     }
 
     private Tensor compute(Tensor pictures) {

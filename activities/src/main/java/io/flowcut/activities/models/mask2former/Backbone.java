@@ -4,7 +4,7 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import ai.djl.nn.pooling.Pool;
-import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
+import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Convolution;
 import io.flowcut.activities.models.layers.Layers.FrozenNormalization;
@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * The residual network that looks at each frame: pictures (N, 3, H, W) to features at strides 2, 4, 8, 16 and 32. Weights
+ * The residual network that allDescriptors at each frame: pictures (N, 3, H, W) to features at strides 2, 4, 8, 16 and 32. Weights
  * are named as in torchvision. With motion, a second first convolution sees the motion of each frame, and its result is
- * added to that of the first. With the look, what a vision transformer sees is added at stride 4.
+ * added to that of the first. With the descriptors, what a vision transformer sees is added at stride 4.
  */
 final class Backbone extends Layer {
     /** Layouts of the backbone: residual networks of four stages (He et al. 2016). */
@@ -78,14 +78,14 @@ final class Backbone extends Layer {
 
     private final Convolution first;
     private final Optional<Convolution> motion;
-    private final Optional<Convolution> look;
+    private final Optional<Convolution> descriptors;
     private final Normalization firstNorm;
     private final List<Stage> stages = new ArrayList<>();
 
     /**
      * @param frozen whether normalisation is that of given weights and stays; else groups of channels are normalised
      */
-    Backbone(Kind kind, boolean frozen, boolean motion, boolean look) {
+    Backbone(Kind kind, boolean frozen, boolean motion, boolean descriptors) {
         IntFunction<Normalization> norm = frozen
                 ? FrozenNormalization::new
                 : channels -> new GroupNormalization(channels, Math.max(1, channels / GROUP_CHANNELS));
@@ -93,8 +93,8 @@ final class Backbone extends Layer {
         this.motion = motion
                 ? Optional.of(part("motion", new Convolution(ClipInput.MOTION_CHANNELS, kind.width(), 7, 2, false)))
                 : Optional.empty();
-        this.look = look
-                ? Optional.of(part("look", new Convolution(Look.CHANNELS, kind.outer(0), 1, 1, false)))
+        this.descriptors = descriptors
+                ? Optional.of(part("look", new Convolution(PatchDescriptors.CHANNELS, kind.outer(0), 1, 1, false)))
                 : Optional.empty();
         this.firstNorm = part("bn1", norm.apply(kind.width()));
         int in = kind.width();
@@ -125,8 +125,10 @@ final class Backbone extends Layer {
         value = Pool.maxPool2d(value, new Shape(3, 3), new Shape(2, 2), new Shape(1, 1), false);
         for (Stage stage : stages) {
             value = stage.apply(pass, value);
-            if (look.isPresent() && features.size() == 1) {
-                value = value.add(look.orElseThrow().apply(pass, input.look().orElseThrow()));
+            if (descriptors.isPresent() && features.size() == 1) {
+                value = value.add(descriptors
+                        .orElseThrow()
+                        .apply(pass, input.descriptors().orElseThrow()));
             }
             features.add(value);
         }

@@ -6,7 +6,7 @@ import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.flow.CameraMotion;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowField;
-import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
+import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
@@ -26,8 +26,8 @@ public final class ClipInput implements AutoCloseable {
     private static final float[] MEAN = {0.485f, 0.456f, 0.406f};
     private static final float[] DEVIATION = {0.229f, 0.224f, 0.225f};
 
-    /** Levels of a byte of the look that become 1. */
-    private static final float LOOK_LEVELS = 32;
+    /** Levels of a byte of the descriptors that become 1. */
+    private static final float DESCRIPTOR_LEVELS = 32;
 
     private final int height;
     private final int width;
@@ -38,12 +38,12 @@ public final class ClipInput implements AutoCloseable {
      * What the network sees of B clips of T frames.
      *
      * @param pictures (B * T, channels, H, W)
-     * @param look (B * T, H / 4, W / 4, C); empty for a network that does not ask for it
+     * @param descriptors (B * T, H / 4, W / 4, C); empty for a network that does not ask for it
      */
-    public record Values(float[] pictures, float[] look) {}
+    public record Values(float[] pictures, float[] descriptors) {}
 
     /** The same in the engine. */
-    public record Tensors(NDArray pictures, Optional<NDArray> look) {}
+    public record Tensors(NDArray pictures, Optional<NDArray> descriptors) {}
 
     public ClipInput(int height, int width, boolean seesMotion) {
         this.height = height;
@@ -61,10 +61,12 @@ public final class ClipInput implements AutoCloseable {
         int columns = width / ClipFrames.CELL;
         return new Tensors(
                 EngineArrays.create(manager, values.pictures(), new Shape(pictures, channels(), height, width)),
-                values.look().length == 0
+                values.descriptors().length == 0
                         ? Optional.empty()
                         : Optional.of(EngineArrays.create(
-                                        manager, values.look(), new Shape(pictures, rows, columns, Look.CHANNELS))
+                                        manager,
+                                        values.descriptors(),
+                                        new Shape(pictures, rows, columns, PatchDescriptors.CHANNELS))
                                 .transpose(0, 3, 1, 2)));
     }
 
@@ -87,14 +89,15 @@ public final class ClipInput implements AutoCloseable {
                 motion.process(rgb, frames, height, width, values, i * clipSize, channels());
             }
         }
-        return new Values(values, look(clips));
+        return new Values(values, descriptors(clips));
     }
 
-    private static float[] look(List<ClipFrames> clips) {
-        int size = clips.get(0).look().length;
+    private static float[] descriptors(List<ClipFrames> clips) {
+        int size = clips.get(0).descriptors().length;
         float[] values = new float[clips.size() * size];
         for (int i = 0; i < values.length; i++) {
-            values[i] = (clips.get(i / size).look()[i % size] & 0xff) / LOOK_LEVELS - 128 / LOOK_LEVELS;
+            values[i] =
+                    (clips.get(i / size).descriptors()[i % size] & 0xff) / DESCRIPTOR_LEVELS - 128 / DESCRIPTOR_LEVELS;
         }
         return values;
     }

@@ -7,10 +7,7 @@ import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
-import io.flowcut.activities.models.runtime.ComputeDevice;
-import io.flowcut.activities.models.runtime.Engines;
-import io.flowcut.activities.models.runtime.Network;
-import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,10 +37,10 @@ public final class DjlVideoMaskModel implements VideoMaskModel {
      * @param folder folder with model.json and model.safetensors
      * @throws FlowCutException of type MissingModel or BadInput when a file is missing or damaged
      */
-    public static DjlVideoMaskModel load(Engines engines, Path folder, ComputeDevice device) {
+    public static DjlVideoMaskModel load(Path folder, Placement placement) {
         ModelDescription description = ModelDescription.read(folder);
         VideoMaskNetwork network = new VideoMaskNetwork(description.network());
-        NDManager manager = engines.load(Engines.PYTORCH).newBaseManager(device.djl());
+        NDManager manager = placement.newManager();
         try {
             network.start(manager, 0);
             WeightsFile.load(folder.resolve(ModelDescription.WEIGHTS), network.arrays());
@@ -65,7 +62,7 @@ public final class DjlVideoMaskModel implements VideoMaskModel {
     }
 
     @Override
-    public boolean asksForLook() {
+    public boolean needsDescriptors() {
         return description.network().look();
     }
 
@@ -79,12 +76,6 @@ public final class DjlVideoMaskModel implements VideoMaskModel {
             ClipInput.Tensors seen = input.tensors(scope, input.values(clips, frames), clips.size() * frames);
             return Pass.withoutGradients(() -> split(
                     network.predict(new Pass(scope, DataType.FLOAT32), seen, clips.size(), frames), clips.size()));
-        } catch (RuntimeException e) {
-            if (Network.isOutOfMemory(e)) {
-                throw new FlowCutException(
-                        ErrorType.OUT_OF_MEMORY, "memory does not suffice to predict " + clips.size() + " clips", e);
-            }
-            throw e;
         }
     }
 

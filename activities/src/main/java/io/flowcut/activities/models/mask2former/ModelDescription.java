@@ -17,7 +17,7 @@ import java.nio.file.Path;
  *
  * @param clipFrames frames of a clip that it was trained with
  * @param input how frames become numbers, for readers; FlowCut knows
- * @param look digest of the weights that say what frames show; empty for a network that does not see it
+ * @param look digest of the checkpoint that its patch descriptors came from; empty for a network without them
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ModelDescription(
@@ -64,7 +64,7 @@ public record ModelDescription(
     }
 
     private static String look(NetworkConfig network) {
-        return network.look() ? ObjectnessNetwork.digestOfLook() : "";
+        return network.look() ? ObjectnessNetwork.checkpoint() : "";
     }
 
     /**
@@ -88,7 +88,8 @@ public record ModelDescription(
             if (!look(description.network()).equals(description.look())) {
                 throw new FlowCutException(
                         ErrorType.MISSING_MODEL,
-                        file + ": this version of FlowCut sees other things in pictures than the one that trained the"
+                        file
+                                + ": this version of FlowCut computes other patch descriptors than the one that trained the"
                                 + " model; train it again");
             }
             return description;

@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.mask2former;
 
-import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
 
 /** A trained video mask model that predicts clips; {@link DjlVideoMaskModel#load} makes one. Not thread-safe. */
@@ -11,14 +10,13 @@ public interface VideoMaskModel extends AutoCloseable {
     /** Width of its input in pixels, W. */
     int width();
 
-    /** Whether clips need a look. */
-    boolean asksForLook();
+    /** Whether clips need patch descriptors. */
+    boolean needsDescriptors();
 
     /**
      * Predicts some clips of the same length at a time.
      *
      * @param clips frames in order, any number from 1
-     * @throws FlowCutException of type OutOfMemory when the device's memory does not suffice for so many
      */
     List<ClipPrediction> predict(List<ClipFrames> clips);
 

@@ -2,15 +2,20 @@ package io.flowcut.activities.models.runtime;
 
 import ai.djl.engine.Engine;
 import ai.djl.engine.EngineException;
+import ai.djl.engine.StandardCapabilities;
+import ai.onnxruntime.OrtEnvironment;
+import ai.onnxruntime.OrtProvider;
 import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * DJL's engines, set up so that DJL neither downloads anything nor reports to its authors. An engine is loaded when it is
- * first asked for ({@link EngineLibraries}); PyTorch then unpacks its libraries (430 MB) into {@code ~/.cache/flowcut/djl} once a machine, unless {@code DJL_CACHE_DIR} names another
- * folder.
+ * first asked for; PyTorch then unpacks its libraries (430 MB) into {@code ~/.cache/flowcut/djl} once a machine, unless
+ * {@code DJL_CACHE_DIR} names another folder.
  *
  * <p>The settings are those of the process, as DJL reads them from system properties. Thread-safe.
  */
@@ -20,6 +25,8 @@ public final class Engines {
     /** DJL's name of the engine that runs ONNX. */
     public static final String ONNX_RUNTIME = "OnnxRuntime";
 
+    public static final List<String> ALL = List.of(ONNX_RUNTIME, PYTORCH);
+
     private static final String CACHE_PROPERTY = "DJL_CACHE_DIR";
     private static final String GRAPH_OPTIMIZER = "ai.djl.pytorch.graph_optimizer";
 
@@ -28,7 +35,7 @@ public final class Engines {
     /**
      * Prepares the engines and loads none.
      *
-     * @param threads threads that one network may use; 0 = one per processor. It counts for engines that are not loaded
+     * @param threads threads that one network may use; 0 = one per core. It counts for engines that are not loaded
      *     yet
      */
     public Engines(int threads) {
@@ -45,9 +52,10 @@ public final class Engines {
         if (System.getProperty(GRAPH_OPTIMIZER) == null) {
             System.setProperty(GRAPH_OPTIMIZER, "false");
         }
-        String count = Integer.toString(this.threads);
-        System.setProperty("ai.djl.pytorch.num_threads", count);
-        System.setProperty("ai.djl.onnxruntime.num_threads", count);
+        System.setProperty("ai.djl.pytorch.num_threads", Integer.toString(this.threads));
+        // Each graph has threads of its own, so the pools of the process would only be idle.
+        System.setProperty("ai.djl.onnxruntime.num_threads", "1");
+        System.setProperty("ai.djl.onnxruntime.num_interop_threads", "1");
         if (System.getenv(CACHE_PROPERTY) == null && System.getProperty(CACHE_PROPERTY) == null) {
             System.setProperty(
                     CACHE_PROPERTY,
@@ -68,7 +76,7 @@ public final class Engines {
      */
     public Engine load(String name) {
         try {
-            return EngineLibraries.load(name);
+            return name.equals(PYTORCH) ? PyTorchLibraries.load() : OnnxRuntimeLibraries.load();
         } catch (EngineException | LinkageError | IllegalArgumentException | IOException e) {
             throw NativeLibraries.failure("the engine " + name, e);
         }
@@ -77,6 +85,31 @@ public final class Engines {
     /** The version of the native library of an engine, which this loads. */
     public String version(String name) {
         Engine engine = load(name);
-        return name.equals(ONNX_RUNTIME) ? EngineLibraries.onnxRuntimeVersion(engine) : engine.getVersion();
+        // DJL names the version of ONNX Runtime that it was built with, not the one that runs.
+        return name.equals(ONNX_RUNTIME) ? OrtEnvironment.getEnvironment().getVersion() : engine.getVersion();
+    }
+
+    /** Whether an engine loads without being fetched first. */
+    public boolean isPresent(String name) {
+        return !name.equals(PYTORCH) || PyTorchLibraries.isPresent();
+    }
+
+    /** Why an engine cannot use the GPUs that {@link Cuda} shows, and what to install; empty when it can. */
+    public Optional<String> cudaObstacle(String name) {
+        if (name.equals(PYTORCH)) {
+            return PyTorchLibraries.isGiven() && load(name).hasCapability(StandardCapabilities.CUDA)
+                    ? Optional.empty()
+                    : Optional.of("this PyTorch has no working CUDA support; install torch 2.7.1 for CUDA 12.8, and set"
+                            + " PYTORCH_LIBRARY_PATH and PYTORCH_FLAVOR as \"On a GPU\" in docs/models.md says");
+        }
+        Engine engine = load(name);
+        if (!OrtEnvironment.getAvailableProviders().contains(OrtProvider.CUDA)) {
+            return Optional.of(
+                    "this ONNX Runtime is built without CUDA; build FlowCut with -Pcuda, or use the CUDA image");
+        }
+        return engine.hasCapability(StandardCapabilities.CUDA)
+                ? Optional.empty()
+                : Optional.of("ONNX Runtime cannot load its CUDA provider; install CUDA 12 and cuDNN 9, and add their"
+                        + " folders to LD_LIBRARY_PATH");
     }
 }

@@ -1,265 +1,137 @@
 package io.flowcut.activities.models.runtime;
 
-import ai.djl.Device;
-import ai.djl.MalformedModelException;
-import ai.djl.inference.Predictor;
-import ai.djl.ndarray.NDArray;
-import ai.djl.ndarray.NDList;
-import ai.djl.ndarray.NDManager;
-import ai.djl.ndarray.types.Shape;
-import ai.djl.repository.zoo.Criteria;
-import ai.djl.repository.zoo.ModelNotFoundException;
-import ai.djl.repository.zoo.ZooModel;
-import ai.djl.translate.NoBatchifyTranslator;
-import ai.djl.translate.TranslateException;
-import ai.djl.translate.TranslatorContext;
-import io.flowcut.activities.models.dinov2.Dinov2Network;
-import io.flowcut.activities.models.layers.Tensor;
-import io.flowcut.activities.models.sam2.Sam;
-import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.step.StepStoppedException;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A model in memory. Thread-safe; calls run one after the other, since each of them uses all the threads that the engine
- * has.
+ * A network of a {@link ModelRuntime}, which is loaded when it is first run. Thread-safe.
+ *
+ * @param <N> the network in memory
  */
-public final class Network implements AutoCloseable {
-    private static final Pattern PYTORCH_ERROR = Pattern.compile("\\w*(Error|Exception): ");
-    /** The engines' words, in lower case. */
-    private static final List<String> MEMORY_FAILURES = List.of(
-            "out of memory",
-            "can't allocate memory",
-            "failed to allocate memory",
-            "bad_alloc",
-            "cudaerrormemoryallocation",
-            "status_alloc_failed",
-            "is smaller than requested bytes");
+public final class Network<N extends AutoCloseable> implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Network.class);
 
-    private static final List<String> DEVICE_FAILURES =
-            List.of("cuda error", "cuda failure", "cudnn_status", "cublas_status", "no cuda gpus");
+    private final String name;
+    private final Supplier<Placement> placement;
+    private final Function<Placement, N> loader;
+    private final Function<ComputeDevice, Executor> executors;
+    /** Calls share it, closing takes it alone: to free native memory under a running call would crash the process. */
+    private final ReadWriteLock use = new ReentrantReadWriteLock();
 
-    private final Path folder;
-    private final Runner runner;
+    private @Nullable N loaded;
+    private boolean closed;
 
-    private Network(Path folder, Runner runner) {
-        this.folder = folder;
-        this.runner = runner;
+    /**
+     * @param name names it in messages
+     * @param executors where its calls run, on a device
+     */
+    Network(
+            String name,
+            Supplier<Placement> placement,
+            Function<Placement, N> loader,
+            Function<ComputeDevice, Executor> executors) {
+        this.name = name;
+        this.placement = placement;
+        this.loader = loader;
+        this.executors = executors;
     }
 
-    /** What computes. */
-    private interface Runner extends AutoCloseable {
-        Tensor run(List<Tensor> inputs) throws TranslateException;
-
-        @Override
-        void close();
-    }
-
-    /** A graph that the engine runs. */
-    private record Graph(ZooModel<List<Tensor>, Tensor> model, Predictor<List<Tensor>, Tensor> predictor)
-            implements Runner {
-        @Override
-        public Tensor run(List<Tensor> inputs) throws TranslateException {
-            return predictor.predict(inputs);
-        }
-
-        @Override
-        public void close() {
-            predictor.close();
-            model.close();
-        }
-    }
-
-    /** A network that draws what it is shown a hint of. */
-    private record Outlines(Sam sam) implements Runner {
-        @Override
-        public Tensor run(List<Tensor> inputs) {
-            throw new IllegalArgumentException("a network for outlines needs hints");
-        }
-
-        @Override
-        public void close() {
-            sam.close();
-        }
-    }
-
-    /** Weights whose network the program knows. */
-    private record Weights(Dinov2Network network) implements Runner {
-        @Override
-        public Tensor run(List<Tensor> inputs) {
-            return network.run(inputs.get(0));
-        }
-
-        @Override
-        public void close() {
-            network.close();
-        }
+    /** The device that it runs on. */
+    public ComputeDevice device() {
+        return placement.get().device();
     }
 
     /**
-     * Loads the model of a folder.
+     * Loads it now rather than at first use.
      *
-     * @throws FlowCutException as {@link #load(Engines, Path, String, String, Device)}
+     * @return what the function reads from the network in memory
      */
-    public static Network load(Engines engines, ModelFolder model, Device device) {
-        if (model.engine() != ModelFolder.Engine.WEIGHTS) {
-            return load(engines, model.path(), model.modelName(), model.engine().djlName(), device);
-        }
-        NDManager manager = engines.load(Engines.PYTORCH).newBaseManager(device);
-        try {
-            return new Network(
-                    model.path(),
-                    model.card().kind() == ModelCard.Kind.OUTLINE
-                            ? new Outlines(Sam.load(manager, model.modelFile()))
-                            : new Weights(Dinov2Network.load(
-                                    manager, model.modelFile(), device.isGpu() ? 1 : engines.threads())));
-        } catch (RuntimeException e) {
-            throw loadFailure(model.path(), Engines.PYTORCH, e);
-        }
+    public <T> T inspect(Function<N, T> property) {
+        return run("loading", property);
     }
 
     /**
-     * Loads a model.
+     * Runs the work with the network, and waits for it.
      *
-     * @param modelName name of the model file without its ending
-     * @param engine {@link Engines#PYTORCH} or {@link Engines#ONNX_RUNTIME}
-     * @throws FlowCutException of type MissingModel when the engine cannot read the file, of type OutOfMemory when the
-     *     device's memory does not suffice
+     * @param inputs names the inputs in the message of a failure
+     * @throws FlowCutException of type OutOfMemory when the device's memory does not suffice, so that a smaller batch may
+     *     succeed; Device when the device failed; BadModel when the network refuses the inputs; MissingModel when it cannot
+     *     be loaded
+     * @throws StepStoppedException when the caller is interrupted; the work then ends on its own
      */
-    @SuppressWarnings({"unchecked", "rawtypes"}) // DJL asks for the classes of generic types
-    public static Network load(Engines engines, Path folder, String modelName, String engine, Device device) {
-        engines.load(engine);
-        Criteria<List<Tensor>, Tensor> criteria = Criteria.builder()
-                .setTypes((Class<List<Tensor>>) (Class) List.class, Tensor.class)
-                .optModelPath(folder)
-                .optModelName(modelName)
-                .optEngine(engine)
-                .optDevice(device)
-                .optTranslator(new Tensors())
-                // A TorchScript model that was saved on a GPU opens on a machine without one.
-                .optOption("mapLocation", "true")
-                .build();
+    public <T> T run(String inputs, Function<N, T> work) {
+        FutureTask<T> call = new FutureTask<>(() -> runHere(inputs, work));
+        executors.apply(device()).execute(call);
         try {
-            ZooModel<List<Tensor>, Tensor> model = criteria.loadModel();
-            return new Network(folder, new Graph(model, model.newPredictor()));
-        } catch (IOException | ModelNotFoundException | MalformedModelException | RuntimeException e) {
-            throw loadFailure(folder, engine, e);
-        }
-    }
-
-    static FlowCutException loadFailure(Path folder, String engine, Exception e) {
-        return passing(e)
-                .map(type -> new FlowCutException(type, folder + ": cannot be loaded: " + reason(e), e))
-                .orElseGet(() -> new FlowCutException(
-                        ErrorType.MISSING_MODEL, folder + ": no model that " + engine + " can load: " + reason(e), e));
-    }
-
-    /**
-     * Runs the network.
-     *
-     * @param inputs its inputs in order, each with the batch as first axis
-     * @return its first output
-     * @throws FlowCutException of type OutOfMemory when the device's memory does not suffice; the network can be used
-     *     with a smaller batch then. Of type Device when the device failed, of type BadModel when the network refuses the
-     *     inputs
-     */
-    public synchronized Tensor run(List<Tensor> inputs) {
-        try {
-            return runner.run(inputs);
-        } catch (TranslateException | RuntimeException e) {
-            throw failure(inputs.stream().map(Tensor::toString).collect(Collectors.joining(" and ")), e);
-        }
-    }
-
-    /**
-     * Works with a network for outlines.
-     *
-     * @throws FlowCutException as {@link #run}
-     */
-    public synchronized <T> T draw(Function<Sam, T> work) {
-        if (!(runner instanceof Outlines outlines)) {
-            throw new IllegalArgumentException(folder + " draws no outlines");
-        }
-        try {
-            return work.apply(outlines.sam());
-        } catch (RuntimeException e) {
-            throw failure("a picture", e);
-        }
-    }
-
-    private FlowCutException failure(String inputs, Exception e) {
-        return new FlowCutException(
-                passing(e).orElse(ErrorType.BAD_MODEL),
-                folder + ": the network fails on " + inputs + ": " + reason(e),
-                e);
-    }
-
-    /** What an engine's failure is when it is no fault of the model, so that a later attempt may succeed. */
-    static Optional<ErrorType> passing(Throwable thrown) {
-        return isOutOfMemory(thrown)
-                ? Optional.of(ErrorType.OUT_OF_MEMORY)
-                : says(thrown, DEVICE_FAILURES) && !says(thrown, List.of("no kernel image"))
-                        ? Optional.of(ErrorType.DEVICE)
-                        : Optional.empty();
-    }
-
-    /** Whether an engine says, in its own words, that memory ran out. */
-    public static boolean isOutOfMemory(Throwable thrown) {
-        return says(thrown, MEMORY_FAILURES);
-    }
-
-    private static boolean says(Throwable thrown, List<String> words) {
-        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-            String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-            if (words.stream().anyMatch(message::contains)) {
-                return true;
+            return call.get();
+        } catch (InterruptedException e) {
+            call.cancel(false);
+            Thread.currentThread().interrupt();
+            throw new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, "interrupted");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
             }
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
         }
-        return false;
     }
 
-    /** The engine's reason in one line. PyTorch says where in the network it failed first, and why last. */
-    private static String reason(Throwable thrown) {
-        Throwable last = thrown;
-        while (last.getCause() != null) {
-            last = last.getCause();
+    private <T> T runHere(String inputs, Function<N, T> work) {
+        use.readLock().lock();
+        try {
+            return work.apply(load());
+        } catch (FlowCutException | StepStoppedException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw EngineFailures.ofRunning(name, inputs, e);
+        } finally {
+            use.readLock().unlock();
         }
-        List<String> lines = String.valueOf(last.getMessage()).lines().toList();
-        return lines.stream()
-                .filter(line -> PYTORCH_ERROR.matcher(line).lookingAt())
-                .reduce((first, second) -> second)
-                .orElseGet(() -> lines.stream().map(String::strip).collect(Collectors.joining("; ")));
     }
 
-    /** Hands tensors over as they are. The first axis is the batch already, so nothing is stacked. */
-    private static final class Tensors implements NoBatchifyTranslator<List<Tensor>, Tensor> {
-        @Override
-        public NDList processInput(TranslatorContext context, List<Tensor> inputs) {
-            NDList arrays = new NDList();
-            for (Tensor input : inputs) {
-                arrays.add(context.getNDManager().create(input.values(), new Shape(input.shape())));
+    private synchronized N load() {
+        if (closed) {
+            throw new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, name + " is unloaded");
+        }
+        if (loaded == null) {
+            Placement where = placement.get();
+            long start = System.nanoTime();
+            try {
+                loaded = loader.apply(where);
+            } catch (RuntimeException e) {
+                // Damaged weights are a fault of the model; bad input would blame the video.
+                throw e instanceof FlowCutException known && known.type() != ErrorType.BAD_INPUT
+                        ? known
+                        : EngineFailures.ofLoading(name, where.engineName(), e);
             }
-            return arrays;
+            double seconds = Math.round((System.nanoTime() - start) * 1e-8) / 10.0;
+            log.info("loaded {} for {} on {} in {} s", name, where.engineName(), where.device(), seconds);
         }
-
-        @Override
-        public Tensor processOutput(TranslatorContext context, NDList outputs) {
-            NDArray first = outputs.get(0);
-            return new Tensor(first.getShape().getShape(), first.toFloatArray());
-        }
+        return loaded;
     }
 
+    /** Waits for the calls that are running, and unloads it. */
     @Override
     public void close() {
-        runner.close();
+        use.writeLock().lock();
+        try (N network = loaded) {
+            closed = true;
+            loaded = null;
+        } catch (Exception e) {
+            throw new IllegalStateException(name + " cannot be unloaded", e);
+        } finally {
+            use.writeLock().unlock();
+        }
     }
 }

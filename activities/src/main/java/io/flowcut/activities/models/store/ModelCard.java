@@ -14,6 +14,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.ModelUse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -155,7 +156,17 @@ public record ModelCard(
                 goldens);
     }
 
-    /** The same with pictures that go in as this says. */
+    /** What a result that the model is used for must say of it. */
+    public ModelUse use(String digest, ModelFolder.Engine engine) {
+        return new ModelUse(
+                name,
+                digest,
+                engine.djlName(),
+                precision.word(),
+                origin.randomSeed().isPresent());
+    }
+
+    /** The same with images that go in as this says. */
     public ModelCard with(Input other) {
         return new ModelCard(
                 name, kind, origin, file, sha256, precision, other, patch, dimension, updates, alike, goldens);
@@ -173,8 +184,10 @@ public record ModelCard(
         FLOW,
         /** A picture (B, 3, H, W) in; token features (B, N, D) in row-major order of the grid, or (B, D, h, w), out. */
         FEATURES,
-        /** A picture and hints at an object in; its outline out. */
-        OUTLINE;
+        /** An image and prompts for an object in; its mask out. */
+        OUTLINE,
+        /** The cues of a frame (1, 16, H, W) in, its foreground (1, 1, H, W) out. Only the shipped one is used. */
+        FUSION;
 
         /** Pictures that a model takes at a time. */
         public int pictures() {

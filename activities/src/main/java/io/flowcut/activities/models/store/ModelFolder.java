@@ -82,11 +82,6 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
         return path.resolve(card.file());
     }
 
-    /** The model's name in DJL: the file without its ending. */
-    public String modelName() {
-        return card.file().substring(0, card.file().length() - engine.suffix().length());
-    }
-
     /**
      * The digest that the card gives: 64 hexadecimal digits.
      *

@@ -1,6 +1,6 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
+import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
@@ -30,7 +30,7 @@ final class ClipCanvas {
     private final int width;
     private final byte[] rgb;
     /** (T, H / 4, W / 4, C), or empty. */
-    private byte[] look = new byte[0];
+    private byte[] descriptors = new byte[0];
 
     private final byte[] labels;
     private int objects;
@@ -46,9 +46,9 @@ final class ClipCanvas {
     /**
      * Pictures of a segment: (h, w, 3) unsigned bytes each, w pixels wide.
      *
-     * @param looks what each of them shows; empty where no network asks for it
+     * @param allDescriptors what each of them shows; empty where no network asks for it
      */
-    record Pictures(List<byte[]> frames, int width, int height, List<Look> looks) {}
+    record Pictures(List<byte[]> frames, int width, int height, List<PatchDescriptors> allDescriptors) {}
 
     /** Puts down the pictures and, of each object, its mask; what a placement leaves empty is grey. */
     void place(Pictures pictures, List<Segment.SegmentObject> found, int firstMask, ClipPlacement placement) {
@@ -60,7 +60,7 @@ final class ClipCanvas {
         for (int t = 0; t < frames; t++) {
             resampler.process(pictures.frames().get(t), rgb, t * height * width * 3, GREY);
         }
-        placeLooks(pictures.looks(), placement);
+        placeDescriptors(pictures.allDescriptors(), placement);
         for (Segment.SegmentObject object : largestFirst(found, firstMask)) {
             if (objects < MOST_OBJECTS) {
                 byte[] mask = mask(object, firstMask, placement);
@@ -74,17 +74,17 @@ final class ClipCanvas {
         }
     }
 
-    private void placeLooks(List<Look> looks, ClipPlacement placement) {
+    private void placeDescriptors(List<PatchDescriptors> allDescriptors, ClipPlacement placement) {
         int cells = height / ClipFrames.CELL * (width / ClipFrames.CELL);
-        look = new byte[looks.size() * cells * Look.CHANNELS];
-        for (int t = 0; t < looks.size(); t++) {
-            Look one = looks.get(t);
+        descriptors = new byte[allDescriptors.size() * cells * PatchDescriptors.CHANNELS];
+        for (int t = 0; t < allDescriptors.size(); t++) {
+            PatchDescriptors one = allDescriptors.get(t);
             new Resampler(
                             placement.across(one.columns(), width / ClipFrames.CELL),
                             placement.down(one.rows(), height / ClipFrames.CELL),
                             one.columns(),
-                            Look.CHANNELS)
-                    .process(one.values(), look, t * cells * Look.CHANNELS, GREY);
+                            PatchDescriptors.CHANNELS)
+                    .process(one.values(), descriptors, t * cells * PatchDescriptors.CHANNELS, GREY);
         }
     }
 
@@ -102,9 +102,9 @@ final class ClipCanvas {
                 System.arraycopy(other.rgb, 3 * i, rgb, 3 * i, 3);
             }
         }
-        for (int from = 0; from < look.length; from += Look.CHANNELS) {
-            if (other.labels[middle(from / Look.CHANNELS)] != 0) {
-                System.arraycopy(other.look, from, look, from, Look.CHANNELS);
+        for (int from = 0; from < descriptors.length; from += PatchDescriptors.CHANNELS) {
+            if (other.labels[middle(from / PatchDescriptors.CHANNELS)] != 0) {
+                System.arraycopy(other.descriptors, from, descriptors, from, PatchDescriptors.CHANNELS);
             }
         }
         objects += other.objects;
@@ -162,7 +162,7 @@ final class ClipCanvas {
                 masks[(number - 1) * labels.length + i] = 1;
             }
         }
-        return new TrainingClip(frames, height, width, new ClipFrames(rgb, look), count, masks);
+        return new TrainingClip(frames, height, width, new ClipFrames(rgb, descriptors), count, masks);
     }
 
     /**

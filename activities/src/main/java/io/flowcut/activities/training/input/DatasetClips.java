@@ -1,6 +1,7 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
+import io.flowcut.activities.foreground.ObjectnessNetwork;
+import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.random.SeededRandom;
 import io.flowcut.activities.storage.Storage;
@@ -13,6 +14,7 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Clips of an assembled dataset's segments, augmented: mirrored, resized and cropped, with objects of another segment
@@ -29,24 +31,30 @@ public final class DatasetClips implements ClipSource {
     private final AugmentationConfig augmentation;
     private final long seed;
     private final int clipFrames;
-    private final boolean look;
+    private final boolean descriptors;
     private final int height;
     private final int width;
     private final ReadAhead<TrainingClip> ahead;
     private long orderedEpoch = -1;
     private int[] order = new int[0];
 
-    private DatasetClips(AssembledDataset dataset, TrainingConfig config, Storage storage, long cacheBytes) {
+    private DatasetClips(
+            AssembledDataset dataset,
+            TrainingConfig config,
+            Storage storage,
+            ObjectnessNetwork objectness,
+            long cacheBytes) {
         this.dataset = dataset;
         segments = dataset.train();
         augmentation = config.augmentation();
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
-        look = config.network().look();
+        descriptors = config.network().look();
         height = config.network().height();
         width = config.network().width();
         frames = new DatasetFrames(
                 storage,
+                descriptors ? Optional.of(objectness) : Optional.empty(),
                 (int) Math.ceil(width * augmentation.scaleMax()),
                 (int) Math.ceil(height * augmentation.scaleMax()),
                 cacheBytes);
@@ -61,15 +69,16 @@ public final class DatasetClips implements ClipSource {
      * @throws FlowCutException of type BadInput when it is no dataset or has no segments, Config when clips are to be
      *     longer than its segments
      */
-    public static DatasetClips open(String uri, TrainingConfig config, Storage storage) {
-        return open(uri, config, storage, Runtime.getRuntime().maxMemory() / 8);
+    public static DatasetClips open(String uri, TrainingConfig config, Storage storage, ObjectnessNetwork objectness) {
+        return open(uri, config, storage, objectness, Runtime.getRuntime().maxMemory() / 8);
     }
 
     /** The same with a limit to the bytes of frames that are kept. */
-    static DatasetClips open(String uri, TrainingConfig config, Storage storage, long cacheBytes) {
+    static DatasetClips open(
+            String uri, TrainingConfig config, Storage storage, ObjectnessNetwork objectness, long cacheBytes) {
         AssembledDataset dataset = AssembledDataset.open(uri, storage);
         try {
-            DatasetClips clips = new DatasetClips(dataset, config, storage, cacheBytes);
+            DatasetClips clips = new DatasetClips(dataset, config, storage, objectness, cacheBytes);
             int length = clips.segments.segment(0).segment().frames().size();
             if (clips.clipFrames > length) {
                 throw Settings.invalid(
@@ -155,14 +164,15 @@ public final class DatasetClips implements ClipSource {
 
     private ClipCanvas.Pictures pictures(LabelledSegment segment, int first) {
         List<byte[]> pictures = new ArrayList<>(clipFrames);
-        List<Look> looks = new ArrayList<>();
+        List<PatchDescriptors> allDescriptors = new ArrayList<>();
         for (int frame : segment.segment().frames().subList(first, first + clipFrames)) {
             pictures.add(frames.read(segment.video(), frame));
-            if (look) {
-                looks.add(frames.look(segment.video(), frame));
+            if (descriptors) {
+                allDescriptors.add(frames.descriptors(segment.video(), frame));
             }
         }
-        return new ClipCanvas.Pictures(pictures, frames.width(segment.video()), frames.height(segment.video()), looks);
+        return new ClipCanvas.Pictures(
+                pictures, frames.width(segment.video()), frames.height(segment.video()), allDescriptors);
     }
 
     private void paste(ClipCanvas canvas, SeededRandom random) {

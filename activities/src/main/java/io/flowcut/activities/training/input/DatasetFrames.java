@@ -1,6 +1,7 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
+import io.flowcut.activities.foreground.ObjectnessNetwork;
+import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.models.mask2former.Resampler;
@@ -15,6 +16,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Frames of a dataset's videos, reduced to a size and kept in memory up to a limit, the least recently used given up
@@ -23,8 +25,8 @@ import java.util.Map;
 public final class DatasetFrames implements AutoCloseable {
     private static final int OPEN_VIDEOS = 8;
 
-    private final DescriptorStore seen;
-    private final PropagatedFeatures looks = new PropagatedFeatures();
+    private final Optional<DescriptorStore> seen;
+    private final PropagatedFeatures propagation = new PropagatedFeatures();
     private final LabelledVideos videos;
     private final int width;
     private final int height;
@@ -36,12 +38,13 @@ public final class DatasetFrames implements AutoCloseable {
     private record Key(String video, int frame) {}
 
     /**
+     * @param objectness gives patch descriptors; empty for a model that needs none
      * @param width width that frames are reduced to, in pixels; smaller ones stay
      * @param height height that frames are reduced to, in pixels; smaller ones stay
      * @param limit bytes of frames that are kept
      */
-    public DatasetFrames(Storage storage, int width, int height, long limit) {
-        seen = new DescriptorStore(storage.scratch());
+    public DatasetFrames(Storage storage, Optional<ObjectnessNetwork> objectness, int width, int height, long limit) {
+        seen = objectness.map(network -> new DescriptorStore(network, storage.scratch()));
         videos = new LabelledVideos(storage);
         this.width = width;
         this.height = height;
@@ -82,10 +85,12 @@ public final class DatasetFrames implements AutoCloseable {
     }
 
     /** What a frame shows. */
-    Look look(DatasetVideo video, int frame) {
+    PatchDescriptors descriptors(DatasetVideo video, int frame) {
         int first = PropagatedFeatures.frame(frame);
-        Look look = seen.read(video, first, () -> source(video));
-        return frame == first ? look : looks.moved(look, picture(video, first), picture(video, frame));
+        PatchDescriptors descriptors = seen.orElseThrow().read(video, first, () -> source(video));
+        return frame == first
+                ? descriptors
+                : propagation.moved(descriptors, picture(video, first), picture(video, frame));
     }
 
     private RgbImage picture(DatasetVideo video, int frame) {
@@ -94,10 +99,8 @@ public final class DatasetFrames implements AutoCloseable {
 
     /**
      * All frames of a segment at exactly the size that frames are reduced to.
-     *
-     * @param look whether the model asks for a look
      */
-    public ClipFrames read(LabelledSegment segment, boolean look) {
+    public ClipFrames read(LabelledSegment segment) {
         DatasetVideo video = segment.video();
         List<Integer> indices = segment.segment().frames();
         int size = 3 * height * width;
@@ -110,13 +113,13 @@ public final class DatasetFrames implements AutoCloseable {
             }
             System.arraycopy(frame, 0, clip, t * size, size);
         }
-        return new ClipFrames(clip, look ? looks(video, indices) : new byte[0]);
+        return new ClipFrames(clip, seen.isPresent() ? allDescriptors(video, indices) : new byte[0]);
     }
 
-    private byte[] looks(DatasetVideo video, List<Integer> indices) {
+    private byte[] allDescriptors(DatasetVideo video, List<Integer> indices) {
         ByteArrayOutputStream values = new ByteArrayOutputStream();
         for (int index : indices) {
-            values.writeBytes(PropagatedFeatures.scaled(look(video, index), width, height));
+            values.writeBytes(PropagatedFeatures.scaled(descriptors(video, index), width, height));
         }
         return values.toByteArray();
     }
@@ -152,7 +155,7 @@ public final class DatasetFrames implements AutoCloseable {
 
     @Override
     public void close() {
-        looks.close();
+        propagation.close();
         open.values().forEach(FrameSource::close);
         open.clear();
         frames.clear();

@@ -1,8 +1,9 @@
 package io.flowcut.activities.training.input;
 
 import io.flowcut.activities.foreground.ObjectnessNetwork;
-import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
+import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.storage.Scratch;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
@@ -18,57 +19,60 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The looks of a dataset's frames, kept in the scratch folder: a training sees each many times. */
+/** The patch descriptors of a dataset's frames, kept in the scratch folder: a training sees each many times. */
 final class DescriptorStore {
     private static final int VERSION = 1;
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
-    private final ObjectnessNetwork network = new ObjectnessNetwork();
+    private final ObjectnessNetwork network;
     private final Scratch scratch;
 
-    DescriptorStore(Scratch scratch) {
+    DescriptorStore(ObjectnessNetwork network, Scratch scratch) {
+        this.network = network;
         this.scratch = scratch;
     }
 
     /**
-     * A look. When it is not known yet, those that follow are found with it, one on each processor.
+     * The descriptors of a frame. When they are not known yet, those that follow are computed with them, one frame a core.
      *
-     * @param first a frame that is {@linkplain PropagatedFeatures#frame looked at}
+     * @param first a frame that is a {@linkplain PropagatedFeatures#frame key frame}
      */
-    Look read(DatasetVideo video, int first, Supplier<FrameSource> frames) {
+    PatchDescriptors read(DatasetVideo video, int first, Supplier<FrameSource> frames) {
         Optional<InputStream> known = scratch.open(key(video, first));
         if (known.isPresent()) {
             try (DataInputStream in = new DataInputStream(known.get())) {
-                return new Look(in.readInt(), in.readInt(), in.readAllBytes());
+                return new PatchDescriptors(in.readInt(), in.readInt(), in.readAllBytes());
             } catch (IOException e) {
-                throw FlowCutException.storage(video.uri(), "its look cannot be read: " + e.getMessage(), e);
+                throw FlowCutException.storage(
+                        video.uri(), "its patch descriptors cannot be read: " + e.getMessage(), e);
             }
         }
         List<RgbImage> pictures = new ArrayList<>();
         for (int t = first; t < video.frames() && pictures.size() < PROCESSORS; t += PropagatedFeatures.EVERY) {
             pictures.add(frames.get().read(t));
         }
-        List<Look> looks = pictures.parallelStream().map(network::look).toList();
-        for (int i = 0; i < looks.size(); i++) {
-            write(key(video, first + i * PropagatedFeatures.EVERY), looks.get(i));
+        List<PatchDescriptors> allDescriptors =
+                pictures.parallelStream().map(network::descriptors).toList();
+        for (int i = 0; i < allDescriptors.size(); i++) {
+            write(key(video, first + i * PropagatedFeatures.EVERY), allDescriptors.get(i));
         }
-        return looks.get(0);
+        return allDescriptors.get(0);
     }
 
     private String key(DatasetVideo video, int frame) {
         return StepKey.of("look", VERSION)
                 .input(video.digest())
-                .input(ObjectnessNetwork.digestOfLook())
+                .input(ShippedModel.OBJECTNESS.use().sha256())
                 .input("frame " + frame)
                 .hex();
     }
 
-    private void write(String key, Look look) {
+    private void write(String key, PatchDescriptors descriptors) {
         scratch.write(key, out -> {
             DataOutputStream data = new DataOutputStream(out);
-            data.writeInt(look.rows());
-            data.writeInt(look.columns());
-            data.write(look.values());
+            data.writeInt(descriptors.rows());
+            data.writeInt(descriptors.columns());
+            data.write(descriptors.values());
         });
     }
 }

@@ -58,14 +58,15 @@ public final class SegmentValidation {
                 .map(i -> (int) ((long) i * side.size() / count))
                 .toArray();
         try (WorkFolder folder = new WorkFolder();
-                DatasetFrames frames = new DatasetFrames(storage, model.width(), model.height(), KEPT_BYTES)) {
+                DatasetFrames frames =
+                        new DatasetFrames(storage, model.objectness(), model.width(), model.height(), KEPT_BYTES)) {
             Path truth = folder.path().resolve("truth.json");
             Path found = folder.path().resolve("found.json");
             write(truth, side, chosen, (number, segment) -> truth(segment));
             write(found, side, chosen, (number, segment) -> {
                 List<Track> tracks = VideoPredictor.ofClip(
                         model,
-                        frames.read(segment, model.asksForLook()),
+                        frames.read(segment),
                         segment.video().width(),
                         segment.video().height(),
                         minScore);

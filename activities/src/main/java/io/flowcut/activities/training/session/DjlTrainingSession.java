@@ -15,8 +15,8 @@ import io.flowcut.activities.models.mask2former.ModelDescription;
 import io.flowcut.activities.models.mask2former.VideoMaskNetwork;
 import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
 import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.EngineFailures;
 import io.flowcut.activities.models.runtime.Engines;
-import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.training.input.ClipSource;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
@@ -149,7 +149,7 @@ public final class DjlTrainingSession implements TrainingSession {
             step++;
             return report(gradients, rate, (System.nanoTime() - start) * 1e-9);
         } catch (RuntimeException e) {
-            if (Network.isOutOfMemory(e)) {
+            if (EngineFailures.isOutOfMemory(e)) {
                 throw new FlowCutException(
                         ErrorType.OUT_OF_MEMORY, "memory does not suffice for training.batch: " + loop.batch(), e);
             }

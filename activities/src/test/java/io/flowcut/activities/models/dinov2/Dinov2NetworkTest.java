@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,7 @@ class Dinov2NetworkTest {
         var arrays = WeightsFile.read(folder.resolve("model.safetensors"));
         Tensor expected = arrays.get("expected");
         try (Dinov2Network network = load(atATime)) {
-            Tensor found = network.run(arrays.get("picture"));
+            Tensor found = network.run(List.of(arrays.get("picture"))).get(0);
             assertThat(found.shape()).isEqualTo(expected.shape());
             assertThat(found.values()).containsExactly(expected.values(), offset(1e-4f));
         }

@@ -2,7 +2,7 @@ package io.flowcut.activities.models.mask2former;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
+import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.video.RgbImage;
 import org.junit.jupiter.api.Test;
 
@@ -25,17 +25,17 @@ class PropagatedFeaturesTest {
 
     @Test
     void aLookMovesWithThePicture() {
-        byte[] values = new byte[ROWS * COLUMNS * Look.CHANNELS];
+        byte[] values = new byte[ROWS * COLUMNS * PatchDescriptors.CHANNELS];
         for (int i = 0; i < values.length; i++) {
-            values[i] = (byte) (10 * (i / Look.CHANNELS % COLUMNS));
+            values[i] = (byte) (10 * (i / PatchDescriptors.CHANNELS % COLUMNS));
         }
-        Look moved;
+        PatchDescriptors moved;
         try (PropagatedFeatures looks = new PropagatedFeatures()) {
-            moved = looks.moved(new Look(ROWS, COLUMNS, values), picture(0), picture(8));
+            moved = looks.moved(new PatchDescriptors(ROWS, COLUMNS, values), picture(0), picture(8));
         }
         // Eight pixels are one column.
         for (int column = 4; column < COLUMNS - 4; column++) {
-            int at = (ROWS / 2 * COLUMNS + column) * Look.CHANNELS;
+            int at = (ROWS / 2 * COLUMNS + column) * PatchDescriptors.CHANNELS;
             assertThat(moved.values()[at] & 0xff).isBetween(10 * (column - 1) - 2, 10 * (column - 1) + 2);
         }
     }

@@ -58,8 +58,10 @@ class ModelRuntimeTest {
             for (int i = 0; i < 12; i++) {
                 String input = "case" + i % 3 + "_image.npy";
                 results.add(activities.submit(() -> {
-                    try (ModelRuntime.Model model = runtime.open(name, ModelCard.Kind.FEATURES)) {
-                        return model.run(List.of(golden(input)));
+                    try (Model<Graph> model = runtime.open(name, ModelCard.Kind.FEATURES, Graph::load)) {
+                        return model.run(
+                                "an image",
+                                graph -> graph.run(List.of(golden(input))).get(0));
                     }
                 }));
             }
@@ -87,9 +89,10 @@ class ModelRuntimeTest {
     @Test
     void identitiesTellModelsApartWithoutLoadingThem() {
         try (ModelRuntime runtime = runtime();
-                ModelRuntime.Model one = runtime.open("vit", ModelCard.Kind.FEATURES);
-                ModelRuntime.Model again = runtime.open(root.resolve("vit").toString(), ModelCard.Kind.FEATURES);
-                ModelRuntime.Model other = runtime.open("vit-onnx", ModelCard.Kind.FEATURES)) {
+                Model<Graph> one = runtime.open("vit", ModelCard.Kind.FEATURES, Graph::load);
+                Model<Graph> again =
+                        runtime.open(root.resolve("vit").toString(), ModelCard.Kind.FEATURES, Graph::load);
+                Model<Graph> other = runtime.open("vit-onnx", ModelCard.Kind.FEATURES, Graph::load)) {
             assertThat(one.identity()).isEqualTo(again.identity()).contains("-fp32-PyTorch");
             assertThat(other.identity()).isNotEqualTo(one.identity()).contains("-fp32-OnnxRuntime");
         }
@@ -98,12 +101,12 @@ class ModelRuntimeTest {
     @Test
     void refusesWhatIsMissingOrOfAnotherKind() {
         try (ModelRuntime runtime = runtime()) {
-            assertThatThrownBy(() -> runtime.open("absent", ModelCard.Kind.FLOW))
+            assertThatThrownBy(() -> runtime.open("absent", ModelCard.Kind.FLOW, Graph::load))
                     .isInstanceOf(FlowCutException.class)
                     .hasMessageStartingWith("model absent: not in " + root)
                     .extracting(thrown -> ((FlowCutException) thrown).type())
                     .isEqualTo(ErrorType.MISSING_MODEL);
-            assertThatThrownBy(() -> runtime.open("vit", ModelCard.Kind.FLOW))
+            assertThatThrownBy(() -> runtime.open("vit", ModelCard.Kind.FLOW, Graph::load))
                     .hasMessage(root.resolve("vit") + ": a model for features, not for flow");
         }
     }
@@ -112,8 +115,11 @@ class ModelRuntimeTest {
     void refusesAModelWhoseFileWasChanged() throws IOException {
         Files.write(root.resolve("vit/model.pt"), new byte[] {1}, StandardOpenOption.APPEND);
         try (ModelRuntime runtime = runtime();
-                ModelRuntime.Model model = runtime.open("vit", ModelCard.Kind.FEATURES)) {
-            assertThatThrownBy(() -> model.run(List.of(golden("case0_image.npy"))))
+                Model<Graph> model = runtime.open("vit", ModelCard.Kind.FEATURES, Graph::load)) {
+            assertThatThrownBy(() -> model.run(
+                            "an image",
+                            graph -> graph.run(List.of(golden("case0_image.npy")))
+                                    .get(0)))
                     .isInstanceOf(FlowCutException.class)
                     .hasMessageContaining("model.pt: SHA-256 is ");
         }

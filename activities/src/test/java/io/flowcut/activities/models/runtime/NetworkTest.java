@@ -3,10 +3,12 @@ package io.flowcut.activities.models.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ai.djl.Device;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.step.StepStoppedException;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Npy;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -28,10 +30,10 @@ class NetworkTest {
     @ValueSource(strings = {Engines.PYTORCH, Engines.ONNX_RUNTIME})
     void computesTheKeysOfTheTinyTransformerAtEverySize(String engine) {
         Path folder = Golden.folder("vit");
-        try (Network network = Network.load(engines, folder, "model", engine, Device.cpu())) {
+        try (Network<Graph> network = Runtimes.graph(folder, engine)) {
             for (int i = 0; i < 3; i++) {
                 Tensor image = tensor(folder.resolve("case" + i + "_image.npy"));
-                assertSame(network.run(List.of(image)), tensor(folder.resolve("case" + i + "_keys.npy")));
+                assertSame(Runtimes.run(network, List.of(image)), tensor(folder.resolve("case" + i + "_keys.npy")));
             }
         }
     }
@@ -40,11 +42,13 @@ class NetworkTest {
     @ValueSource(strings = {Engines.PYTORCH, Engines.ONNX_RUNTIME})
     void computesTheFlowOfTheTinyNetworkAtEverySize(String engine) {
         Path folder = Golden.folder("raft");
-        try (Network network = Network.load(engines, folder, "model", engine, Device.cpu())) {
+        try (Network<Graph> network = Runtimes.graph(folder, engine)) {
             for (int i = 0; i < 2; i++) {
                 Tensor first = tensor(folder.resolve("case" + i + "_image1.npy"));
                 Tensor second = tensor(folder.resolve("case" + i + "_image2.npy"));
-                assertSame(network.run(List.of(first, second)), tensor(folder.resolve("case" + i + "_flow.npy")));
+                assertSame(
+                        Runtimes.run(network, List.of(first, second)),
+                        tensor(folder.resolve("case" + i + "_flow.npy")));
             }
         }
     }
@@ -59,7 +63,7 @@ class NetworkTest {
     @ValueSource(strings = {Engines.PYTORCH, Engines.ONNX_RUNTIME})
     void refusesAFileThatIsNoModel(String engine, @TempDir Path folder) throws IOException {
         Files.writeString(folder.resolve(engine.equals(Engines.PYTORCH) ? "model.pt" : "model.onnx"), "no model");
-        assertThatThrownBy(() -> Network.load(engines, folder, "model", engine, Device.cpu()))
+        assertThatThrownBy(() -> Runtimes.graph(folder, engine).inspect(graph -> graph))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageStartingWith(folder + ": no model that " + engine + " can load: ")
                 .hasMessageNotContaining("\n")
@@ -71,9 +75,9 @@ class NetworkTest {
     @ValueSource(strings = {Engines.PYTORCH, Engines.ONNX_RUNTIME})
     void aNetworkThatRefusedItsInputGoesOn(String engine) {
         Path folder = Golden.folder("vit");
-        try (Network network = Network.load(engines, folder, "model", engine, Device.cpu())) {
+        try (Network<Graph> network = Runtimes.graph(folder, engine)) {
             Tensor odd = new Tensor(new long[] {1, 2, 8, 8}, new float[128]);
-            assertThatThrownBy(() -> network.run(List.of(odd)))
+            assertThatThrownBy(() -> Runtimes.run(network, List.of(odd)))
                     .hasMessageStartingWith(folder + ": the network fails on [1, 2, 8, 8]: ")
                     // The engine's own reason, not the place in the graph.
                     .hasMessageMatching(
@@ -81,8 +85,25 @@ class NetworkTest {
                     .extracting(thrown -> ((FlowCutException) thrown).type())
                     .isEqualTo(ErrorType.BAD_MODEL);
             Tensor image = tensor(folder.resolve("case0_image.npy"));
-            assertSame(network.run(List.of(image)), tensor(folder.resolve("case0_keys.npy")));
+            assertSame(Runtimes.run(network, List.of(image)), tensor(folder.resolve("case0_keys.npy")));
         }
+    }
+
+    @Test
+    void aNetworkIsNotUnloadedUnderARunningCallAndRunsNoMoreAfterwards() throws Exception {
+        Network<Graph> network = Runtimes.CPU.network(ShippedModel.FUSION);
+        Tensor cues = new Tensor(new long[] {1, 16, 8, 8}, new float[1024]);
+        Thread closing = new Thread(network::close);
+        Tensor output = network.run("cues", graph -> {
+            closing.start();
+            while (closing.isAlive() && closing.getState() != Thread.State.WAITING) {
+                Thread.onSpinWait();
+            }
+            return graph.run(List.of(cues)).get(0);
+        });
+        closing.join();
+        assertThat(output.shape()).containsExactly(1, 1, 8, 8);
+        assertThatThrownBy(() -> Runtimes.run(network, List.of(cues))).isInstanceOf(StepStoppedException.class);
     }
 
     @Test
@@ -94,25 +115,25 @@ class NetworkTest {
                         "std::bad_alloc",
                         "CUDA error: CUBLAS_STATUS_ALLOC_FAILED when calling cublasCreate(handle)",
                         "BFCArena::AllocateRawInternal Available memory of 0 is smaller than requested bytes of 4096"))
-                .allMatch(message -> Network.isOutOfMemory(new RuntimeException(new IOException(message))));
+                .allMatch(message -> EngineFailures.isOutOfMemory(new RuntimeException(new IOException(message))));
     }
 
     @Test
     void onlyWhatMayPassIsTriedAgain() {
-        assertThat(Network.passing(new RuntimeException("CUDA error: an illegal memory access was encountered")))
+        assertThat(EngineFailures.passing(new RuntimeException("CUDA error: an illegal memory access was encountered")))
                 .contains(ErrorType.DEVICE);
-        assertThat(Network.passing(new RuntimeException("CUDNN failure 4: CUDNN_STATUS_EXECUTION_FAILED")))
+        assertThat(EngineFailures.passing(new RuntimeException("CUDNN failure 4: CUDNN_STATUS_EXECUTION_FAILED")))
                 .contains(ErrorType.DEVICE);
-        assertThat(Network.passing(new RuntimeException("shape '[1, 8]' is invalid for input of size 9")))
+        assertThat(EngineFailures.passing(new RuntimeException("shape '[1, 8]' is invalid for input of size 9")))
                 .isEmpty();
-        assertThat(Network.passing(
+        assertThat(EngineFailures.passing(
                         new RuntimeException("CUDA error: no kernel image is available for execution on the device")))
                 .isEmpty();
     }
 
     @Test
     void aDeviceThatOthersHaveFilledIsNoFaultOfTheModel() {
-        assertThat(Network.loadFailure(Path.of("m"), "PyTorch", new IOException("CUDA out of memory.")))
+        assertThat(EngineFailures.ofLoading("m", "PyTorch", new IOException("CUDA out of memory.")))
                 .hasMessage("m: cannot be loaded: CUDA out of memory.")
                 .extracting(FlowCutException::type)
                 .isEqualTo(ErrorType.OUT_OF_MEMORY);

@@ -59,7 +59,7 @@ class ModelFolderTest {
         ModelFolder model = ModelFolder.open(folder);
         assertThat(model.card()).isEqualTo(features());
         assertThat(model.engine()).isEqualTo(ModelFolder.Engine.PYTORCH);
-        assertThat(model.modelName()).isEqualTo("model");
+
         model.checkDigest();
         assertThat(new ModelCache(folder.getParent()).find(folder.toString())).isEqualTo(model);
     }
@@ -104,7 +104,7 @@ class ModelFolderTest {
             delimiter = '|',
             value = {
                 "\"kind\" : \"features\"|\"kind\" : \"masks\"|not one of the values accepted for Enum class:"
-                        + " [outline, features, flow]",
+                        + " [outline, fusion, features, flow]",
                 "\"model.pt\"|\"../model.pt\"|no name of a file",
                 "\"name\" : \"vit\"|\"name\" : \"a/b\"|name: a/b is none",
                 "\"patch\" : 8|\"patch\" : 0|patch and dimension",

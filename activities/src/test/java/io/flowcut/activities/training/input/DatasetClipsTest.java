@@ -3,11 +3,12 @@ package io.flowcut.activities.training.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.foreground.ObjectnessNetwork.Look;
+import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,7 +52,7 @@ class DatasetClipsTest {
     }
 
     private DatasetClips open(AugmentationConfig augmentation, int height, int width, long cache) {
-        return DatasetClips.open(boxes.uri(), config(augmentation, height, width), storage, cache);
+        return DatasetClips.open(boxes.uri(), config(augmentation, height, width), storage, Runtimes.OBJECTNESS, cache);
     }
 
     /** Which clip of a whole dataset's this is: its video by its green, its frame by where the red box begins. */
@@ -122,18 +124,24 @@ class DatasetClipsTest {
         Map<String, Object> loop = Map.of("seed", 3, "batch", 1);
         AugmentationConfig mirrored = new AugmentationConfig(1, 1, 1, 0, 0);
         int row = 160 / ClipFrames.CELL;
-        try (DatasetClips plain = DatasetClips.open(boxes.uri(), Configs.training(network, loop, NONE), storage);
-                DatasetClips turned =
-                        DatasetClips.open(boxes.uri(), Configs.training(network, loop, mirrored), storage)) {
-            byte[] look = plain.clip(0).pictures().look();
-            byte[] mirror = turned.clip(0).pictures().look();
-            assertThat(look).hasSize(2 * (96 / ClipFrames.CELL) * row * Look.CHANNELS);
+        try (DatasetClips plain = DatasetClips.open(
+                        boxes.uri(), Configs.training(network, loop, NONE), storage, Runtimes.OBJECTNESS);
+                DatasetClips turned = DatasetClips.open(
+                        boxes.uri(), Configs.training(network, loop, mirrored), storage, Runtimes.OBJECTNESS)) {
+            byte[] descriptors = plain.clip(0).pictures().descriptors();
+            byte[] mirror = turned.clip(0).pictures().descriptors();
+            assertThat(descriptors).hasSize(2 * (96 / ClipFrames.CELL) * row * PatchDescriptors.CHANNELS);
             byte[] back = new byte[mirror.length];
-            for (int cell = 0; cell < mirror.length / Look.CHANNELS; cell++) {
+            for (int cell = 0; cell < mirror.length / PatchDescriptors.CHANNELS; cell++) {
                 int from = cell / row * row + row - 1 - cell % row;
-                System.arraycopy(mirror, from * Look.CHANNELS, back, cell * Look.CHANNELS, Look.CHANNELS);
+                System.arraycopy(
+                        mirror,
+                        from * PatchDescriptors.CHANNELS,
+                        back,
+                        cell * PatchDescriptors.CHANNELS,
+                        PatchDescriptors.CHANNELS);
             }
-            assertThat(back).isEqualTo(look).isNotEqualTo(mirror);
+            assertThat(back).isEqualTo(descriptors).isNotEqualTo(mirror);
         }
     }
 
@@ -191,7 +199,8 @@ class DatasetClipsTest {
     @Test
     void allFramesOfAClipAreChangedAlike() throws IOException {
         RedBoxes still = RedBoxes.local(folder.resolve("still"), storage, 3, 0).write(2);
-        try (DatasetClips clips = DatasetClips.open(still.uri(), config(ALL, 64, 96), storage, 1 << 20)) {
+        try (DatasetClips clips =
+                DatasetClips.open(still.uri(), config(ALL, 64, 96), storage, Runtimes.OBJECTNESS, 1 << 20)) {
             for (int p = 0; p < 40; p++) {
                 TrainingClip clip = clips.clip(p);
                 int frame = clip.height() * clip.width();
@@ -218,11 +227,12 @@ class DatasetClipsTest {
         TrainingConfig config = config(ALL, 64, 96);
         try (DatasetClips forward = open(ALL, 64, 96, 1 << 20);
                 DatasetClips noCache = open(ALL, 64, 96, 1);
-                ClipSource ahead = DatasetClips.open(boxes.uri(), config, storage);
+                ClipSource ahead = DatasetClips.open(boxes.uri(), config, storage, Runtimes.OBJECTNESS);
                 DatasetClips other = DatasetClips.open(
                         boxes.uri(),
                         Configs.training(Map.of("height", 64, "width", 96), Map.of("seed", 4), ALL),
                         storage,
+                        Runtimes.OBJECTNESS,
                         1 << 20)) {
             TrainingClip[] clips = new TrainingClip[30];
             int others = 0;
@@ -268,7 +278,7 @@ class DatasetClipsTest {
     void framesThatAreKeptStayWithinTheLimit() throws IOException {
         AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage);
         int frame = 3 * 48 * 32;
-        try (DatasetFrames frames = new DatasetFrames(storage, 48, 32, 2L * frame + 10)) {
+        try (DatasetFrames frames = new DatasetFrames(storage, Optional.empty(), 48, 32, 2L * frame + 10)) {
             DatasetVideo video = dataset.videos().get("video1");
             byte[] first = frames.read(video, 0);
             assertThat(first).hasSize(frame);
@@ -286,7 +296,11 @@ class DatasetClipsTest {
     void whatCannotBeReadIsRefusedInOneLine() throws IOException {
         assertRefused(folder.resolve("nothing").toString(), ErrorType.BAD_INPUT, "no dataset.json there");
         assertThatThrownBy(() -> DatasetClips.open(
-                        boxes.uri(), Configs.training(Map.of(), Map.of("clipFrames", 3), NONE), storage, 1))
+                        boxes.uri(),
+                        Configs.training(Map.of(), Map.of("clipFrames", 3), NONE),
+                        storage,
+                        Runtimes.OBJECTNESS,
+                        1))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("training.clipFrames: 3 is not allowed; allowed: 1 to 2");
 
@@ -309,7 +323,7 @@ class DatasetClipsTest {
     }
 
     private void assertRefused(String uri, ErrorType type, String message) {
-        assertThatThrownBy(() -> DatasetClips.open(uri, config(NONE, 64, 96), storage))
+        assertThatThrownBy(() -> DatasetClips.open(uri, config(NONE, 64, 96), storage, Runtimes.OBJECTNESS))
                 .isInstanceOfSatisfying(
                         FlowCutException.class, e -> assertThat(e.type()).isEqualTo(type))
                 .hasMessageContaining(message);
@@ -323,7 +337,7 @@ class DatasetClipsTest {
             RedBoxes far = new RedBoxes(server.file("set"), "s3://" + S3Server.BUCKET + "/set", remote, FRAMES, 3)
                     .write(VIDEOS);
             TrainingConfig config = config(ALL, 64, 96);
-            try (ClipSource there = DatasetClips.open(far.uri(), config, remote);
+            try (ClipSource there = DatasetClips.open(far.uri(), config, remote, Runtimes.OBJECTNESS);
                     DatasetClips here = open(ALL, 64, 96, 1 << 20)) {
                 for (int p = 0; p < 6; p++) {
                     assertSame(there.clip(p), here.clip(p));

@@ -10,6 +10,7 @@ import io.flowcut.activities.prediction.TrainedModels;
 import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.LabelledVideos;
 import io.flowcut.activities.training.input.RedBoxes;
@@ -50,7 +51,8 @@ class RoundsTest {
 
     private SharedModel open(VideoMaskModel loaded) {
         // The model lives as long as the test.
-        return new TrainedModels(path -> loaded, folder, storage).open("model");
+        return new TrainedModels(Runtimes.CPU, (path, placement) -> loaded, Runtimes.OBJECTNESS, storage)
+                .open(folder.resolve("model").toString());
     }
 
     private ValidationSamples samples() {

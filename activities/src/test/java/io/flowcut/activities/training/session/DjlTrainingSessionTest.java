@@ -9,9 +9,8 @@ import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.models.mask2former.ClipPrediction;
 import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
-import io.flowcut.activities.models.runtime.ComputeDevice;
-import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.ClipSource;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;
@@ -180,7 +179,7 @@ class DjlTrainingSessionTest {
         }
         byte[] first = clips().clip(0).pictures().rgb();
         byte[] second = clips().clip(1).pictures().rgb();
-        try (DjlVideoMaskModel model = DjlVideoMaskModel.load(new Engines(0), folder, ComputeDevice.CPU)) {
+        try (DjlVideoMaskModel model = DjlVideoMaskModel.load(folder, Runtimes.pyTorch())) {
             List<ClipPrediction> both = model.predict(List.of(clip(first), clip(second)));
             ClipPrediction alone = model.predict(List.of(clip(second))).get(0);
             assertThat(alone.queries()).isEqualTo(5);
@@ -200,7 +199,7 @@ class DjlTrainingSessionTest {
                     .isEqualTo(1);
         }
         Files.writeString(folder.resolve("model.json"), "{}");
-        assertThatThrownBy(() -> DjlVideoMaskModel.load(new Engines(0), folder, ComputeDevice.CPU))
+        assertThatThrownBy(() -> DjlVideoMaskModel.load(folder, Runtimes.pyTorch()))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("model.json");
     }

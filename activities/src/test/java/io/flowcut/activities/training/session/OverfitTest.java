@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.models.mask2former.ClipPrediction;
 import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
-import io.flowcut.activities.models.runtime.ComputeDevice;
-import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.ClipSource;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -51,7 +50,7 @@ class OverfitTest {
     private double iou(ClipSource clips) {
         double sum = 0;
         int objects = 0;
-        try (DjlVideoMaskModel model = DjlVideoMaskModel.load(new Engines(0), folder, ComputeDevice.CPU)) {
+        try (DjlVideoMaskModel model = DjlVideoMaskModel.load(folder, Runtimes.pyTorch())) {
             for (int i = 0; i < CLIPS; i++) {
                 TrainingClip clip = clips.clip(i);
                 ClipPrediction prediction =

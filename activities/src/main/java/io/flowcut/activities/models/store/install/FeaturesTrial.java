@@ -93,8 +93,8 @@ final class FeaturesTrial {
 
     private Likeness likeness(ModelCard.Input input) {
         FrameFeatures features;
-        try (NetworkFeatures network =
-                new NetworkFeatures(config, runtime.open(model, ModelCard.Kind.FEATURES), input)) {
+        try (NetworkFeatures network = new NetworkFeatures(
+                config, runtime.open(model, ModelCard.Kind.FEATURES, NetworkFeatures::load), input)) {
             features = network.extract(frame);
         }
         int rows = features.rows();

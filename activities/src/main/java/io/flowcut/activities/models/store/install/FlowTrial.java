@@ -3,6 +3,7 @@ package io.flowcut.activities.models.store.install;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.flow.NetworkFlow;
+import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.install.ModelTrial.Finding;
@@ -132,7 +133,7 @@ final class FlowTrial {
         int height = width(!movement.tall());
         Texture texture = new Texture(width + 2 * MARGIN, height + 2 * MARGIN);
         FlowField field;
-        try (NetworkFlow flow = new NetworkFlow(config, runtime.open(model, ModelCard.Kind.FLOW), input)) {
+        try (NetworkFlow flow = new NetworkFlow(config, runtime.open(model, ModelCard.Kind.FLOW, Graph::load), input)) {
             field = flow.estimate(
                     texture.part(MARGIN, MARGIN, width, height, blueFirst),
                     texture.part(MARGIN - movement.x(), MARGIN - movement.y(), width, height, blueFirst));

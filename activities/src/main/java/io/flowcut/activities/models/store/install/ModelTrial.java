@@ -1,11 +1,11 @@
 package io.flowcut.activities.models.store.install;
 
-import ai.djl.Device;
 import io.flowcut.activities.features.NetworkFeatures;
 import io.flowcut.activities.models.layers.Tensor;
-import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /**
  * Runs a model, to see whether it does what its card says, or what to write into a card where there is none.
@@ -78,15 +79,19 @@ public final class ModelTrial {
         }
     }
 
-    /** Runs the golden pairs of a model on the processor, one comparison each. */
+    /** Runs the golden pairs of a model on the CPU, one comparison each. */
     public List<Comparison> compare(ModelFolder model) {
         List<Comparison> comparisons = new ArrayList<>();
-        try (Network network = Network.load(new Engines(0), model, Device.cpu())) {
+        try (ModelRuntime runtime = new ModelRuntime(new ModelCache(model.path()), "cpu", 0)) {
+            Network<TensorNetwork> network = runtime.network(
+                    model.path().toString(),
+                    model.engine().djlName(),
+                    placement -> NetworkFeatures.load(model, placement));
             model.card().goldens().forEach(golden -> {
                 List<Tensor> inputs = golden.inputs().stream()
                         .map(input -> read(model, input))
                         .toList();
-                double difference = difference(model, read(model, golden.output()), network.run(inputs));
+                double difference = difference(model, read(model, golden.output()), run(network, inputs));
                 comparisons.add(new Comparison(golden.output(), difference, golden.tolerance()));
             });
         }
@@ -103,6 +108,7 @@ public final class ModelTrial {
                 case FLOW -> new FlowTrial(runtime, path, flow.maxSide()).run(card.input(), random);
                 case FEATURES -> new FeaturesTrial(runtime, path, size(card)).run(card.input(), random);
                 case OUTLINE -> new SamTrial(runtime, path).run();
+                case FUSION -> Finding.wrong("it is a fusion network, and FlowCut uses only the one that it ships");
             };
         } catch (FlowCutException e) {
             if (e.type() != ErrorType.BAD_MODEL) {
@@ -128,8 +134,12 @@ public final class ModelTrial {
      */
     ModelCard describe(Path folder, ModelFolder.Engine engine, String name, String source) {
         Optional<Tensor> tokens = Optional.empty();
-        try (Network network = Network.load(new Engines(0), folder, "model", engine.djlName(), Device.cpu())) {
-            tokens = Optional.of(network.run(List.of(emptyPicture())));
+        try (ModelRuntime runtime = new ModelRuntime(new ModelCache(folder), "cpu", 0)) {
+            Network<TensorNetwork> network = runtime.network(
+                    folder.toString(),
+                    engine.djlName(),
+                    placement -> Graph.load(folder.resolve("model" + engine.suffix()), placement));
+            tokens = Optional.of(run(network, List.of(emptyPicture())));
         } catch (FlowCutException refusal) {
             // It wants two pictures.
             if (refusal.type() != ErrorType.BAD_MODEL) {
@@ -155,6 +165,12 @@ public final class ModelTrial {
                 0,
                 false,
                 List.of());
+    }
+
+    private static Tensor run(Network<TensorNetwork> network, List<Tensor> inputs) {
+        return network.run(
+                inputs.stream().map(Tensor::toString).collect(Collectors.joining(" and ")),
+                loaded -> loaded.run(inputs).get(0));
     }
 
     private static Tensor emptyPicture() {

@@ -9,7 +9,6 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.install.ModelTrial.Finding;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
@@ -51,8 +50,7 @@ final class SamTrial {
                 List.of(List.of(middle)),
                 List.of(new Track(1, 1, List.of(new TrackMask(0, middle.mask(), 1)))));
         List<FrameMask> drawn;
-        try (SamRefiner outliner =
-                new SamRefiner(runtime.open(model, ModelCard.Kind.OUTLINE), new DisFlow(FlowConfig.DEFAULT))) {
+        try (SamRefiner outliner = new SamRefiner(runtime, model, new DisFlow(FlowConfig.DEFAULT))) {
             drawn = outliner.process(shot, () -> {}).get(0);
         }
         double iou = drawn.isEmpty() ? 0 : drawn.get(0).mask().iou(Rle.encode(new BinaryMask(WIDTH, HEIGHT, disc)));

@@ -1,7 +1,6 @@
 package io.flowcut.activities.models.runtime;
 
 import ai.djl.engine.Engine;
-import ai.djl.engine.EngineProvider;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -13,71 +12,57 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The large libraries of PyTorch and ONNX Runtime, which most commands never use. They are taken from the class path, or
- * from the folder {@code engines} beside the program's {@code lib}. In a checkout, Maven fetches them into that folder
- * when an engine is first used.
+ * The large libraries of PyTorch, which most commands never use. They are taken from the class path, or from the folder
+ * {@code engines} beside the program's {@code lib}. In a checkout, Maven fetches them into that folder at first use.
  */
-final class EngineLibraries {
-    private static final Logger LOG = LoggerFactory.getLogger(EngineLibraries.class);
+final class PyTorchLibraries {
+    private static final Logger LOG = LoggerFactory.getLogger(PyTorchLibraries.class);
 
-    private EngineLibraries() {}
+    private PyTorchLibraries() {}
 
-    /** Makes an engine known to DJL and loads it. */
-    static synchronized Engine load(String name) throws IOException {
-        boolean pytorch = name.equals(Engines.PYTORCH);
-        if (pytorch ? hasPyTorch() : has("ai/onnxruntime/OrtEnvironment.class")) {
-            return Engine.getEngine(name);
+    static synchronized Engine load() throws IOException {
+        // DJL looks for CUDA while it loads PyTorch, and does not look again.
+        Cuda.ofThisMachine();
+        if (isGiven()) {
+            return Engine.getEngine(Engines.PYTORCH);
         }
-        // Never closed: the engine loads classes and libraries from it until the process ends.
-        URLClassLoader libraries = new URLClassLoader(jars(name), Engines.class.getClassLoader());
+        // Never closed: the engine loads libraries from it until the process ends.
+        URLClassLoader libraries = new URLClassLoader(jars(), Engines.class.getClassLoader());
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         // DJL looks for native libraries through it.
         thread.setContextClassLoader(libraries);
         try {
-            if (!pytorch) {
-                Engine.registerEngine((EngineProvider) libraries
-                        .loadClass("ai.djl.onnxruntime.engine.OrtEngineProvider")
-                        .getConstructor()
-                        .newInstance());
-            }
-            return Engine.getEngine(name);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError(e.toString(), e);
+            return Engine.getEngine(Engines.PYTORCH);
         } finally {
             thread.setContextClassLoader(before);
         }
     }
 
-    /** DJL names the version of ONNX Runtime that it was built with, not the one that runs. */
-    static String onnxRuntimeVersion(Engine engine) {
-        try {
-            Class<?> environment = engine.getClass().getClassLoader().loadClass("ai.onnxruntime.OrtEnvironment");
-            Object shared = environment.getMethod("getEnvironment").invoke(null);
-            return (String) environment.getMethod("getVersion").invoke(shared);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError(e.toString(), e);
-        }
+    /** Whether the user or the class path supplies them. Otherwise they are the program's own, which are built for the CPU. */
+    static boolean isGiven() {
+        return System.getenv("PYTORCH_LIBRARY_PATH") != null
+                || Engines.class.getClassLoader().getResource("native/lib/pytorch.properties") != null;
     }
 
-    private static boolean hasPyTorch() {
-        return System.getenv("PYTORCH_LIBRARY_PATH") != null || has("native/lib/pytorch.properties");
+    /** Whether they load without being fetched first. */
+    static boolean isPresent() {
+        return isGiven() || Files.isDirectory(folder());
     }
 
-    private static boolean has(String resource) {
-        return Engines.class.getClassLoader().getResource(resource) != null;
+    private static Path folder() {
+        return program().resolve("engines/pytorch");
     }
 
-    private static URL[] jars(String name) throws IOException {
-        Path folder = program().resolve("engines").resolve(name.toLowerCase(Locale.ROOT));
+    private static URL[] jars() throws IOException {
+        Path folder = folder();
         if (!Files.isDirectory(folder)) {
-            fetch(name, folder);
+            fetch(Engines.PYTORCH, folder);
         }
         List<URL> jars = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {

@@ -1,0 +1,80 @@
+package io.flowcut.activities.models.runtime;
+
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Tells from an engine's own words whether a failure is worth another attempt, and shortens them to one line. */
+public final class EngineFailures {
+    private static final Pattern PYTORCH_ERROR = Pattern.compile("\\w*(Error|Exception): ");
+    /** The engines' words, in lower case. */
+    private static final List<String> MEMORY_FAILURES = List.of(
+            "out of memory",
+            "can't allocate memory",
+            "failed to allocate memory",
+            "bad_alloc",
+            "cudaerrormemoryallocation",
+            "status_alloc_failed",
+            "is smaller than requested bytes");
+
+    private static final List<String> DEVICE_FAILURES =
+            List.of("cuda error", "cuda failure", "cudnn_status", "cublas_status", "no cuda gpus");
+
+    private EngineFailures() {}
+
+    /** @param model names the model in the message */
+    static FlowCutException ofLoading(String model, String engine, Exception e) {
+        return passing(e)
+                .map(type -> new FlowCutException(type, model + ": cannot be loaded: " + reason(e), e))
+                .orElseGet(() -> new FlowCutException(
+                        ErrorType.MISSING_MODEL, model + ": no model that " + engine + " can load: " + reason(e), e));
+    }
+
+    static FlowCutException ofRunning(String model, String inputs, Exception e) {
+        return new FlowCutException(
+                passing(e).orElse(ErrorType.BAD_MODEL),
+                model + ": the network fails on " + inputs + ": " + reason(e),
+                e);
+    }
+
+    /** What an engine's failure is when it is no fault of the model, so that a later attempt may succeed. */
+    static Optional<ErrorType> passing(Throwable thrown) {
+        return isOutOfMemory(thrown)
+                ? Optional.of(ErrorType.OUT_OF_MEMORY)
+                : says(thrown, DEVICE_FAILURES) && !says(thrown, List.of("no kernel image"))
+                        ? Optional.of(ErrorType.DEVICE)
+                        : Optional.empty();
+    }
+
+    /** Whether an engine says, in its own words, that memory ran out. */
+    public static boolean isOutOfMemory(Throwable thrown) {
+        return says(thrown, MEMORY_FAILURES);
+    }
+
+    private static boolean says(Throwable thrown, List<String> words) {
+        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+            String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+            if (words.stream().anyMatch(message::contains)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The engine's reason in one line. PyTorch says where in the network it failed first, and why last. */
+    private static String reason(Throwable thrown) {
+        Throwable last = thrown;
+        while (last.getCause() != null) {
+            last = last.getCause();
+        }
+        List<String> lines = String.valueOf(last.getMessage()).lines().toList();
+        return lines.stream()
+                .filter(line -> PYTORCH_ERROR.matcher(line).lookingAt())
+                .reduce((first, second) -> second)
+                .orElseGet(() -> lines.stream().map(String::strip).collect(Collectors.joining("; ")));
+    }
+}

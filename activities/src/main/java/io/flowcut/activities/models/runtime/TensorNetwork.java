@@ -1,0 +1,13 @@
+package io.flowcut.activities.models.runtime;
+
+import io.flowcut.activities.models.layers.Tensor;
+import java.util.List;
+
+/** A network that maps tensors to tensors, whether it is a {@link Graph} or is defined in Java. */
+public interface TensorNetwork extends AutoCloseable {
+    /** The outputs for these inputs, both in the network's order and with the batch as their first axis. */
+    List<Tensor> run(List<Tensor> inputs);
+
+    @Override
+    void close();
+}

@@ -1,0 +1,55 @@
+package io.flowcut.activities.models.store;
+
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.ModelUse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+
+/** A model folder inside the program: an ONNX graph and its card, as {@code tools/models/export_shipped.py} writes them. */
+public final class ShippedModel {
+    public static final ShippedModel OBJECTNESS = new ShippedModel("objectness");
+    public static final ShippedModel FUSION = new ShippedModel("fusion");
+
+    private final String folder;
+    private final ModelCard card;
+
+    private ShippedModel(String name) {
+        folder = "/model/" + name + "/";
+        card = ModelCard.read(read(ModelFolder.CARD), folder + ModelFolder.CARD);
+    }
+
+    public ModelCard card() {
+        return card;
+    }
+
+    /** What a result that it is used for must say of it. The graph is not read for that. */
+    public ModelUse use() {
+        return card.use(card.sha256().orElseThrow(), ModelFolder.Engine.ONNX_RUNTIME);
+    }
+
+    /**
+     * The graph.
+     *
+     * @throws FlowCutException of type MissingModel when the card has another digest, on which the keys of results rest
+     */
+    public byte[] read() {
+        byte[] graph = read(card.file());
+        if (!Sha256.of(graph).equals(use().sha256())) {
+            throw new FlowCutException(
+                    ErrorType.MISSING_MODEL, folder + card.file() + ": its card has another SHA-256; export it again");
+        }
+        return graph;
+    }
+
+    private byte[] read(String file) {
+        try (InputStream in = Objects.requireNonNull(ShippedModel.class.getResourceAsStream(folder + file), file)) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
