@@ -1,29 +1,39 @@
 package io.flowcut.activities.video;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the pictures that this process decoded last, so that the steps of a chunk decode a frame once between them. A video
+ * Keeps the frames that this process decoded last, so that the steps of a chunk decode a frame once between them. A video
  * is opened when the first frame is wanted that is not there. Thread-safe.
  */
 public final class RecentFrames {
     private final Function<VideoInfo, FrameSource> videos;
-    private final long limit;
-    private final Map<Frame, RgbImage> pictures = new LinkedHashMap<>(16, 0.75f, true);
-    private long bytes;
+    /** Bytes that were decoded so far: the clock of the cache. */
+    private final AtomicLong decoded = new AtomicLong();
+
+    private final Cache<Frame, RgbImage> images;
 
     /**
      * @param videos opens a video
-     * @param limit bytes that the pictures may take
+     * @param limit bytes that the frames may take
      */
     public RecentFrames(Function<VideoInfo, FrameSource> videos, long limit) {
         this.videos = videos;
-        this.limit = limit;
+        // Steps pass over a window of frames a few times and never return. Eviction by size would favour the frames
+        // that
+        // were read most often, which are the finished ones; so a frame expires once the limit has been decoded after
+        // it.
+        images = Caffeine.newBuilder()
+                .ticker(decoded::get)
+                .expireAfterWrite(Duration.ofNanos(limit))
+                .executor(Runnable::run)
+                .build();
     }
 
     private record Frame(String video, int index) {}
@@ -31,21 +41,6 @@ public final class RecentFrames {
     /** The frames of a video; to be used by one thread at a time, and closed. */
     public FrameSource open(VideoInfo video) {
         return new Source(video);
-    }
-
-    private synchronized @Nullable RgbImage find(Frame frame) {
-        return pictures.get(frame);
-    }
-
-    private synchronized void keep(Frame frame, RgbImage picture) {
-        if (pictures.put(frame, picture) == null) {
-            bytes += picture.pixels().length;
-        }
-        Iterator<RgbImage> oldest = pictures.values().iterator();
-        while (bytes > limit) {
-            bytes -= oldest.next().pixels().length;
-            oldest.remove();
-        }
     }
 
     private final class Source implements FrameSource {
@@ -66,12 +61,13 @@ public final class RecentFrames {
         @Override
         public RgbImage read(int index) {
             Frame frame = new Frame(video.digest(), index);
-            RgbImage picture = find(frame);
-            if (picture == null) {
-                picture = source().read(index);
-                keep(frame, picture);
+            RgbImage image = images.getIfPresent(frame);
+            if (image == null) {
+                image = source().read(index);
+                decoded.addAndGet(image.pixels().length);
+                images.put(frame, image);
             }
-            return picture;
+            return image;
         }
 
         @Override

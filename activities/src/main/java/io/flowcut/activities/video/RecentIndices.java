@@ -1,11 +1,9 @@
 package io.flowcut.activities.video;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.workflows.ArtifactRef;
-import java.lang.ref.SoftReference;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the indices of the long videos that this process opened last. Each chunk opens its video, so to read the whole index
@@ -16,30 +14,22 @@ final class RecentIndices {
     private static final long LONG = 50_000;
 
     private static final int KEPT = 16;
-    private static final Map<ArtifactRef, SoftReference<VideoIndex>> indices = new LinkedHashMap<>(KEPT, 0.75f, true);
+    private static final Cache<ArtifactRef, VideoIndex> indices = Caffeine.newBuilder()
+            .maximumSize(KEPT)
+            .softValues()
+            .executor(Runnable::run)
+            .build();
 
     private RecentIndices() {}
 
     static VideoIndex read(ArtifactStore store, ArtifactRef ref) {
-        VideoIndex index = find(ref);
+        VideoIndex index = indices.getIfPresent(ref);
         if (index == null) {
             index = VideoIndex.readJson(store, ref, VideoIndex.class);
             if (ref.size() >= LONG) {
-                keep(ref, index);
+                indices.put(ref, index);
             }
         }
         return index;
-    }
-
-    private static synchronized @Nullable VideoIndex find(ArtifactRef ref) {
-        SoftReference<VideoIndex> kept = indices.get(ref);
-        return kept == null ? null : kept.get();
-    }
-
-    private static synchronized void keep(ArtifactRef ref, VideoIndex index) {
-        indices.put(ref, new SoftReference<>(index));
-        if (indices.size() > KEPT) {
-            indices.remove(indices.keySet().iterator().next());
-        }
     }
 }

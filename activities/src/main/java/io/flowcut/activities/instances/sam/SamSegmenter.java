@@ -1,5 +1,7 @@
 package io.flowcut.activities.instances.sam;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.layers.Tensor;
@@ -15,7 +17,6 @@ import io.flowcut.activities.video.RgbImage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,8 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
     private final Runnable alive;
     private final ImageTensor tensors;
     private final PlaneFilter filter = new PlaneFilter();
-    private final Map<Crop, ImageEmbedding> seen = new LinkedHashMap<>(KEPT, 0.75f, true);
+    private final Cache<Crop, ImageEmbedding> seen =
+            Caffeine.newBuilder().maximumSize(KEPT).executor(Runnable::run).build();
     private final Map<SamMask, Memory> memories = new WeakHashMap<>();
 
     /**
@@ -86,17 +88,13 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
     }
 
     private ImageEmbedding see(Crop crop) {
-        ImageEmbedding picture = seen.computeIfAbsent(crop, key -> {
+        return seen.get(crop, key -> {
             RgbImage frame = frames.get(crop.frame());
             Box box = crop.box();
             RgbImage part = new RgbImage(box.width(), box.height(), box.cut(frame.pixels(), frame.width(), 3));
             Tensor stretched = tensors.of(List.of(part), SIDE, SIDE);
             return model.run("an image", sam -> sam.see(stretched));
         });
-        if (seen.size() > KEPT) {
-            seen.remove(seen.keySet().iterator().next());
-        }
-        return picture;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.flowcut.activities.training.input;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.foreground.ObjectnessNetwork;
 import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.models.mask2former.ClipFrames;
@@ -12,15 +14,12 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.ByteArrayOutputStream;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Frames of a dataset's videos, reduced to a size and kept in memory up to a limit, the least recently used given up
- * first. Not thread-safe.
+ * Frames of a dataset's videos, reduced to a size and kept in memory up to a limit. Not thread-safe.
  */
 public final class DatasetFrames implements AutoCloseable {
     private static final int OPEN_VIDEOS = 8;
@@ -30,10 +29,13 @@ public final class DatasetFrames implements AutoCloseable {
     private final LabelledVideos videos;
     private final int width;
     private final int height;
-    private final long limit;
-    private final Map<String, FrameSource> open = new LinkedHashMap<>(16, 0.75f, true);
-    private final Map<Key, byte[]> frames = new LinkedHashMap<>(64, 0.75f, true);
-    private long held;
+    private final Cache<String, FrameSource> open = Caffeine.newBuilder()
+            .maximumSize(OPEN_VIDEOS)
+            .executor(Runnable::run)
+            .<String, FrameSource>evictionListener(
+                    (name, source, cause) -> Objects.requireNonNull(source).close())
+            .build();
+    private final Cache<Key, byte[]> frames;
 
     private record Key(String video, int frame) {}
 
@@ -48,7 +50,11 @@ public final class DatasetFrames implements AutoCloseable {
         videos = new LabelledVideos(storage);
         this.width = width;
         this.height = height;
-        this.limit = limit;
+        frames = Caffeine.newBuilder()
+                .maximumWeight(limit)
+                .<Key, byte[]>weigher((key, pixels) -> pixels.length)
+                .executor(Runnable::run)
+                .build();
     }
 
     /** Width of what is read from a video, in pixels. */
@@ -68,26 +74,13 @@ public final class DatasetFrames implements AutoCloseable {
      * @throws FlowCutException of type BadInput when the video is another than was labelled, or cannot be decoded
      */
     byte[] read(DatasetVideo video, int frame) {
-        Key key = new Key(video.name(), frame);
-        byte[] known = frames.get(key);
-        if (known != null) {
-            return known;
-        }
-        byte[] read = reduced(video, source(video).read(frame));
-        frames.put(key, read);
-        held += read.length;
-        Iterator<byte[]> oldest = frames.values().iterator();
-        while (held > limit && frames.size() > 1) {
-            held -= oldest.next().length;
-            oldest.remove();
-        }
-        return read;
+        return frames.get(new Key(video.name(), frame), key -> reduced(video, decode(video, frame)));
     }
 
     /** What a frame shows. */
     PatchDescriptors descriptors(DatasetVideo video, int frame) {
         int first = PropagatedFeatures.frame(frame);
-        PatchDescriptors descriptors = seen.orElseThrow().read(video, first, () -> source(video));
+        PatchDescriptors descriptors = seen.orElseThrow().read(video, first, index -> decode(video, index));
         return frame == first
                 ? descriptors
                 : propagation.moved(descriptors, picture(video, first), picture(video, frame));
@@ -133,32 +126,29 @@ public final class DatasetFrames implements AutoCloseable {
         return new Resampler(image.width(), image.height(), w, h, 3).process(image.pixels());
     }
 
-    private FrameSource source(DatasetVideo video) {
-        FrameSource known = open.get(video.name());
-        if (known != null) {
-            return known;
+    private RgbImage decode(DatasetVideo video, int frame) {
+        FrameSource source =
+                Objects.requireNonNullElseGet(open.getIfPresent(video.name()), () -> videos.open(videos.info(video)));
+        try {
+            return source.read(frame);
+        } finally {
+            // Only after its use: the cache may evict and close a new entry at once.
+            open.put(video.name(), source);
         }
-        FrameSource opened = videos.open(videos.info(video));
-        open.put(video.name(), opened);
-        if (open.size() > OPEN_VIDEOS) {
-            Iterator<FrameSource> oldest = open.values().iterator();
-            oldest.next().close();
-            oldest.remove();
-        }
-        return opened;
     }
 
     /** Bytes of the frames that are kept now. */
     long held() {
-        return held;
+        return frames.asMap().values().stream()
+                .mapToLong(pixels -> pixels.length)
+                .sum();
     }
 
     @Override
     public void close() {
         propagation.close();
-        open.values().forEach(FrameSource::close);
-        open.clear();
-        frames.clear();
-        held = 0;
+        open.asMap().values().forEach(FrameSource::close);
+        open.invalidateAll();
+        frames.invalidateAll();
     }
 }

@@ -7,7 +7,6 @@ import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.storage.Scratch;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
-import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.DataInputStream;
@@ -17,7 +16,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 
 /** The patch descriptors of a dataset's frames, kept in the scratch folder: a training sees each many times. */
 final class DescriptorStore {
@@ -37,7 +36,7 @@ final class DescriptorStore {
      *
      * @param first a frame that is a {@linkplain PropagatedFeatures#frame key frame}
      */
-    PatchDescriptors read(DatasetVideo video, int first, Supplier<FrameSource> frames) {
+    PatchDescriptors read(DatasetVideo video, int first, IntFunction<RgbImage> frames) {
         Optional<InputStream> known = scratch.open(key(video, first));
         if (known.isPresent()) {
             try (DataInputStream in = new DataInputStream(known.get())) {
@@ -49,7 +48,7 @@ final class DescriptorStore {
         }
         List<RgbImage> pictures = new ArrayList<>();
         for (int t = first; t < video.frames() && pictures.size() < PROCESSORS; t += PropagatedFeatures.EVERY) {
-            pictures.add(frames.get().read(t));
+            pictures.add(frames.apply(t));
         }
         List<PatchDescriptors> allDescriptors =
                 pictures.parallelStream().map(network::descriptors).toList();

@@ -286,7 +286,7 @@ class DatasetClipsTest {
             frames.read(video, 1);
             frames.read(video, 2);
             assertThat(frames.held()).isEqualTo(2L * frame);
-            assertThat(frames.read(video, 0)).isNotSameAs(first).isEqualTo(first);
+            assertThat(frames.read(video, 0)).isEqualTo(first);
             // A quarter of the pixels, each the mean of four.
             assertThat(first[1] & 0xff).isEqualTo(RedBoxes.green(1));
         }
