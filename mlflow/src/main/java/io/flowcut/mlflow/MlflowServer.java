@@ -101,6 +101,11 @@ final class MlflowServer implements AutoCloseable {
         return id;
     }
 
+    String probe(String experiment) {
+        experiment(experiment);
+        return connection.name();
+    }
+
     private Optional<JsonNode> experiment(String name) {
         try {
             return Optional.of(connection

@@ -33,6 +33,19 @@ public final class Tracking {
     }
 
     /**
+     * Asks the server for the experiment, which need not exist, and changes nothing there.
+     *
+     * @return its address without credentials
+     * @throws TrackingException when it does not answer, or refuses
+     */
+    public String probe() {
+        try (MlflowServer server =
+                new MlflowServer(environment.getOrDefault(URI_VARIABLE, ""), environment, uploader)) {
+            return server.probe(experiment());
+        }
+    }
+
+    /**
      * Sends what waits in an outbox. What a server does not take, or cannot take now, stays there.
      *
      * @param alive called now and then; what it throws ends the sending

@@ -18,7 +18,7 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "flowcut",
         description = {
-            "FlowCut finds and follows the moving objects in unlabelled video: instance labels with no human"
+            "FlowCut segments and tracks the objects in unlabelled video: instance pseudo-labels with no human"
                     + " annotation.",
             ""
         },
@@ -30,6 +30,7 @@ import picocli.CommandLine.ScopeType;
             PredictCommand.class,
             TrainCommand.class,
             ConfigCommand.class,
+            DoctorCommand.class,
             GcCommand.class,
             EvaluateCommand.class,
             ExportCommand.class,
@@ -57,7 +58,8 @@ import picocli.CommandLine.ScopeType;
             "  flowcut demo                              label a generated clip, score it, write a report",
             "  flowcut label clip.mp4 --out out/clip     label your own video",
             "  flowcut label --help                      what else label can do",
-            "  flowcut config                            all settings with their values"
+            "  flowcut config                            all settings with their values",
+            "  flowcut doctor                            check engines, devices and services"
         })
 public final class RootCommand extends BaseCommand {
     final Terminal terminal;

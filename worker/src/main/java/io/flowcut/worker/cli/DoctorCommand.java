@@ -1,0 +1,134 @@
+package io.flowcut.worker.cli;
+
+import io.flowcut.activities.models.runtime.Cuda;
+import io.flowcut.activities.models.runtime.Devices;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.storage.Redaction;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.mlflow.ArtifactUploader;
+import io.flowcut.mlflow.Tracking;
+import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.report.BuildInfo;
+import io.flowcut.worker.report.RunSummary.Versions;
+import io.flowcut.worker.service.RemoteService;
+import io.flowcut.worker.service.TemporalConnection;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "doctor",
+        description =
+                "Check this machine: Java, native libraries, engines and devices, and whether the configured Temporal,"
+                        + " storage and MLflow answer.",
+        footer = {"", "Exit codes: 0 no check failed, 1 a check failed, 2 usage."})
+final class DoctorCommand extends BaseCommand {
+    @Mixin
+    private ConfigOptions config;
+
+    @Mixin
+    private TemporalOptions temporal;
+
+    @Mixin
+    private OutputOptions.Json json;
+
+    private final List<Check> checks = new ArrayList<>();
+
+    /** One line of the output. */
+    record Check(String name, boolean ok, String detail) {}
+
+    @Override
+    public Integer call() {
+        FlowCutConfig loaded = config.load(environment());
+        Versions versions = new BuildInfo().versions();
+        check("FlowCut", () -> versions.flowcut() + " (git " + versions.git() + ")");
+        check("Java", () -> java(versions));
+        check("OpenCV, FFmpeg", () -> {
+            NativeLibraries.loadVideo();
+            return "loaded, OpenCV " + versions.opencv();
+        });
+        Engines engines = new Engines(loaded.models().threads());
+        check("GPUs", () -> {
+            Cuda cuda = Cuda.ofThisMachine();
+            return cuda.obstacle().map(why -> "not usable: " + why).orElse(cuda.describe());
+        });
+        Engines.ALL.forEach(
+                name -> check(name, () -> engine(engines, name, loaded.models().device())));
+        check("Temporal", this::temporal);
+        check("storage", () -> storage(loaded.storage()));
+        check("MLflow", this::mlflow);
+        boolean ok = checks.stream().allMatch(Check::ok);
+        if (json.wanted) {
+            terminal().json(Map.of("ok", ok, "checks", checks));
+        }
+        return ok ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    /** Prints the line at once, since a service that does not answer takes its time. */
+    private void check(String name, Supplier<String> probe) {
+        Check check;
+        try {
+            check = new Check(name, true, Redaction.of(probe.get()));
+        } catch (FlowCutException | TrackingException e) {
+            check = new Check(name, false, Redaction.of(String.valueOf(e.getMessage())));
+        }
+        checks.add(check);
+        terminal().printf("%-6s  %-14s  %s%n", check.ok() ? "ok" : "FAILED", name, check.detail());
+    }
+
+    private static String java(Versions versions) {
+        Runtime runtime = Runtime.getRuntime();
+        return versions.java() + " on " + System.getProperty("os.name") + " " + System.getProperty("os.arch") + ", "
+                + runtime.availableProcessors() + " cores, heap of " + (runtime.maxMemory() >> 20) + " MiB";
+    }
+
+    private static String engine(Engines engines, String name, String setting) {
+        String version = engines.isPresent(name) ? engines.version(name) : "fetched at first use";
+        Devices devices = new Devices("models.device", setting, engines);
+        // Asked first, so that the reason stands in this line rather than in a warning beside it.
+        if (setting.equals("auto") && devices.obstacle(name).isPresent()) {
+            return version + ", runs on cpu although there is a GPU: "
+                    + devices.obstacle(name).orElseThrow();
+        }
+        return version + ", runs on " + devices.of(name) + " (models.device=" + setting + ")";
+    }
+
+    private String temporal() {
+        if (!temporal.named(environment())) {
+            return "not configured; jobs run on the embedded service";
+        }
+        try (RemoteService service = temporal.connect(environment())) {
+            TemporalConnection connection = service.connection();
+            return connection.address() + " answers, namespace " + connection.namespace();
+        }
+    }
+
+    private static String storage(StorageConfig config) {
+        if (config.uri().isBlank()) {
+            return "not configured; artifacts go into the output folder of a run";
+        }
+        // Opening it makes a folder that is missing, and asks S3 for the bucket.
+        try (Storage storage = new Storage(config.shared())) {
+            // Closed without a commit, which leaves no trace.
+            storage.artifacts().create("application/octet-stream").close();
+            return config.uri() + " answers";
+        }
+    }
+
+    private String mlflow() {
+        Map<String, String> variables = new HashMap<>(environment());
+        variables.putIfAbsent("MLFLOW_HTTP_REQUEST_TIMEOUT", "10");
+        Tracking tracking = new Tracking(variables, ArtifactUploader.none());
+        return tracking.hasServer()
+                ? tracking.probe() + " answers"
+                : "not configured; runs wait in the output folder for flowcut tracking push";
+    }
+}
