@@ -1,7 +1,7 @@
 package io.flowcut.workflows;
 
-import io.flowcut.workflows.config.ChunkSteps;
 import io.flowcut.workflows.config.ChunkSteps.Step;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.StepStats;
 import java.util.Arrays;
 import java.util.Collection;
@@ -9,36 +9,29 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What labelling has taken of the workers that poll the GPU queue, whatever they compute with.
+ * What labelling has taken of the workers that poll the GPU queue, and how much of its first pass was done twice.
  *
- * @param seconds time in which they had work for it, what was lost included
- * @param frames frames that they computed
+ * @param seconds time in which they had work for it, what was lost included; 0 where no step goes to that queue
+ * @param frames frames that the first pass computed, on whichever queue
  * @param lost of these, frames that went with their host and were computed again
  */
 public record GpuUse(double seconds, long frames, long lost) {
     public static final GpuUse NONE = new GpuUse(0, 0, 0);
 
-    private static final Set<String> ON_HOST = Arrays.stream(ChunkSteps.values())
-            .flatMap(steps -> steps.onHost().stream())
-            .map(Step::label)
-            .collect(Collectors.toUnmodifiableSet());
-
-    /** The part of these steps. */
-    public static GpuUse of(Collection<StepStats> steps) {
+    /** The part of these steps, which ran with these settings. */
+    public static GpuUse of(Collection<StepStats> steps, PipelineConfig config) {
+        Set<String> onGpu = Arrays.stream(Step.values())
+                .filter(config::onGpuQueue)
+                .map(Step::label)
+                .collect(Collectors.toSet());
         GpuUse sum = NONE;
         for (StepStats step : steps) {
-            if (step.step().equals(Step.FLOW.label())) {
-                // Every frame passes it first.
-                sum = sum.plus(new GpuUse(step.seconds(), step.computed(), step.lost()));
-            } else if (ON_HOST.contains(step.step()) || isOutlining(step)) {
-                sum = sum.plus(new GpuUse(step.seconds(), 0, 0));
-            }
+            double seconds = onGpu.contains(step.step()) ? step.seconds() : 0;
+            // Every frame passes flow first.
+            boolean first = step.step().equals(Step.FLOW.label());
+            sum = sum.plus(new GpuUse(seconds, first ? step.computed() : 0, first ? step.lost() : 0));
         }
         return sum;
-    }
-
-    private static boolean isOutlining(StepStats step) {
-        return step.step().equals(Step.CRF.label()) && !step.models().isEmpty();
     }
 
     /** @param price of a worker for an hour */

@@ -2,13 +2,13 @@ package io.flowcut.workflows;
 
 /** Names of the task queues. */
 public final class TaskQueues {
-    /** Workflows and activities that need no accelerator. */
+    /** Workflows, and every step that no GPU would pay for: all of the default method. */
     public static final String CPU = "flowcut-cpu";
 
-    /** Flow of chunks, with which their other steps follow on the same host, and predictions of trained models. */
+    /** The steps that {@link io.flowcut.workflows.config.PipelineConfig#onGpuQueue} names. */
     public static final String GPU = "flowcut-gpu";
 
-    /** The same for chunks that lost their hosts too often; for workers on nodes that nobody takes away. */
+    /** Chunks of either queue that lost their hosts too often; for workers on nodes that are not preempted. */
     public static final String ON_DEMAND = "flowcut-gpu-ondemand";
 
     /** Legs of training, and validation and prediction of its rounds. */

@@ -4,11 +4,16 @@ import io.temporal.common.SearchAttributeKey;
 import io.temporal.common.SearchAttributeUpdate;
 import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.Workflow;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * Stage and state of a running workflow: holds new work back while it is paused, answers the query for progress and
- * keeps the search attributes up to date, which the service must know before a request may ask for them. Belongs to workflow code; its clock is the workflow's.
+ * Stage and state of a running workflow: holds new work back while it is paused, answers the query for progress, writes
+ * the current details for Temporal's UI, and keeps the search attributes up to date, which the service must know before a request may ask for them. Belongs to workflow code; its clock is the workflow's.
  */
 public final class WorkflowStatus {
     public static final SearchAttributeKey<String> DATASET = SearchAttributeKey.forKeyword("FlowCutDataset");
@@ -21,12 +26,29 @@ public final class WorkflowStatus {
 
     private static final String RUNNING = "running";
 
+    private final Supplier<Details> details;
     private String stage = "starting";
     private String state = RUNNING;
     private boolean searchAttributes;
     private boolean paused;
     private long pausedMillis;
     private long startedMillis = Workflow.currentTimeMillis();
+
+    /**
+     * What a workflow says of itself in Temporal's UI; all of it is Markdown.
+     *
+     * @param title what it works on
+     * @param done units finished, of {@code total}; the time left follows from them
+     * @param total 0 while not known
+     * @param unit what is counted, in the singular
+     * @param facts further lines
+     */
+    public record Details(String title, long done, long total, String unit, List<String> facts) {}
+
+    /** @param details asked whenever the stage or the state changes, and by {@link #show} */
+    public WorkflowStatus(Supplier<Details> details) {
+        this.details = details;
+    }
 
     /**
      * Begins a run; called first thing in the workflow method, whose cancellation is shown from then on.
@@ -38,8 +60,8 @@ public final class WorkflowStatus {
         searchAttributes = attributes;
         if (attributes) {
             dataset.ifPresent(name -> Workflow.upsertTypedSearchAttributes(DATASET.valueSet(name)));
-            upsert(STATE.valueSet(state()));
         }
+        showState();
         CancellationScope.current().getCancellationRequest().thenApply(reason -> {
             state("cancelling");
             return reason;
@@ -59,6 +81,7 @@ public final class WorkflowStatus {
     public void stage(String name) {
         stage = name;
         upsert(STAGE.valueSet(name));
+        show();
     }
 
     /** Ends in the given state, {@code done} or {@code failed}. */
@@ -70,7 +93,7 @@ public final class WorkflowStatus {
         if (!paused) {
             paused = true;
             pausedMillis = Workflow.currentTimeMillis();
-            upsert(STATE.valueSet(state()));
+            showState();
         }
     }
 
@@ -78,7 +101,7 @@ public final class WorkflowStatus {
         if (paused) {
             paused = false;
             startedMillis += Workflow.currentTimeMillis() - pausedMillis;
-            upsert(STATE.valueSet(state()));
+            showState();
         }
     }
 
@@ -111,13 +134,43 @@ public final class WorkflowStatus {
         return new Progress(stage, state(), done, total, rate, eta, frames, totalFrames, GpuUse.NONE);
     }
 
+    /** Brings the current details up to date. They add nothing to the history: the UI asks a worker for them. */
+    public void show() {
+        Details now = details.get();
+        List<String> lines = new ArrayList<>();
+        lines.add("State: " + state() + (state.equals("done") ? "" : ", in the stage " + stage));
+        if (now.total() > 0) {
+            lines.add("Progress: " + Markdown.share(now.done(), now.total(), now.unit()));
+        }
+        if (state.equals(RUNNING) && (now.total() == 0 || now.done() < now.total())) {
+            lines.add("Time left: "
+                    + timeLeft(progress(now.done(), now.total(), 0, 0, 0).etaSeconds()));
+        }
+        lines.addAll(now.facts());
+        Workflow.setCurrentDetails(now.title() + "\n\n- " + String.join("\n- ", lines));
+    }
+
+    /** A workflow's clock stands still between its events, so the estimate says when it was made. */
+    private static String timeLeft(double seconds) {
+        if (seconds < 0) {
+            return "not known yet";
+        }
+        Instant now = Instant.ofEpochMilli(Workflow.currentTimeMillis()).truncatedTo(ChronoUnit.SECONDS);
+        return "about " + Markdown.duration(seconds) + ", as of " + now;
+    }
+
     private String state() {
         return paused && state.equals(RUNNING) ? "paused" : state;
     }
 
     private void state(String name) {
         state = name;
-        upsert(STATE.valueSet(name));
+        showState();
+    }
+
+    private void showState() {
+        upsert(STATE.valueSet(state()));
+        show();
     }
 
     private void upsert(SearchAttributeUpdate<String> update) {

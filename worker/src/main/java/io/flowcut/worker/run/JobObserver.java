@@ -222,7 +222,8 @@ final class JobObserver {
     private JobStatus labelled(DatasetResult result) {
         Videos videos =
                 new Videos(result.videos(), result.videos(), result.failedVideos(), result.failures(), List.of());
-        return labelled(result.frames(), gpu(GpuUse.of(result.stats()), 1, 1), videos);
+        GpuUse use = GpuUse.of(result.stats(), new Jobs(client).request(id).config());
+        return labelled(result.frames(), gpu(use, 1, 1), videos);
     }
 
     private JobStatus labelled(LabelResult result) {

@@ -1,13 +1,16 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.TrainingRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.temporal.api.common.v1.Payloads;
@@ -129,7 +132,7 @@ public final class Jobs {
         String id = submission.id();
         Map<String, Object> memo = new HashMap<>(submission.memo());
         memo.put(Memos.INPUTS, inputs);
-        WorkflowOptions options = WorkflowOptions.newBuilder()
+        WorkflowOptions options = described(submission.request())
                 .setTaskQueue(TaskQueues.CPU)
                 .setWorkflowId(id)
                 .setWorkflowIdReusePolicy(
@@ -148,6 +151,24 @@ public final class Jobs {
         } catch (WorkflowServiceException | StatusRuntimeException e) {
             throw refused("the job cannot be started", e);
         }
+    }
+
+    /** Options with what Temporal's UI shows of a job. */
+    private static WorkflowOptions.Builder described(Object request) {
+        WorkflowOptions.Builder options = WorkflowOptions.newBuilder();
+        if (request instanceof DatasetRequest job) {
+            options.setStaticSummary(
+                            "Label " + Markdown.count(job.videos(), "video") + " as " + Markdown.code(job.name()))
+                    .setStaticDetails(
+                            "Method: " + Markdown.longCode(job.config().labelledBy()));
+        } else if (request instanceof AssemblyRequest job) {
+            options.setStaticSummary("Assemble the training dataset " + Markdown.code(job.name()))
+                    .setStaticDetails("Output: " + Markdown.longCode(job.output()));
+        } else if (request instanceof TrainingRequest job) {
+            options.setStaticSummary("Train the model " + Markdown.code(job.name()))
+                    .setStaticDetails("Output: " + Markdown.longCode(job.output()));
+        }
+        return options;
     }
 
     /** How far a job is. */

@@ -77,7 +77,7 @@ final class SummaryBuilder {
                         result.digest()),
                 models(result.stats()),
                 steps(result.stats()),
-                GpuUse.of(result.stats()),
+                GpuUse.of(result.stats(), config.pipeline()),
                 warnings(result),
                 result.failures(),
                 () -> StreamSupport.stream(labelled.spliterator(), false)

@@ -69,14 +69,10 @@ final class QueueWorkers {
             Steps steps) {
         for (WorkerQueue queue : polled) {
             WorkerOptions.Builder options = options();
-            if (queue == WorkerQueue.CPU) {
-                options.setMaxConcurrentActivityExecutionSize(config.effectiveSlots());
-            } else {
-                // A leg of a training takes the whole device, or all processors.
-                ClosingSlots slots = new ClosingSlots(queue == WorkerQueue.TRAINING ? 1 : config.effectiveSlots());
-                beginning.add(slots);
-                options.setWorkerTuner(slots.tuner());
-            }
+            // A leg of a training takes the whole device, or all cores.
+            ClosingSlots slots = new ClosingSlots(queue == WorkerQueue.TRAINING ? 1 : config.effectiveSlots());
+            beginning.add(slots);
+            options.setWorkerTuner(slots.tuner());
             if (queue == WorkerQueue.TRAINING) {
                 // It may take hours: a heartbeat that is refused tells it to leave a checkpoint to another worker.
                 options.setAllowActivityHeartbeatDuringShutdown(false);
@@ -182,6 +178,7 @@ final class QueueWorkers {
                     String queue = context.getInfo().getActivityTaskQueue();
                     if (workers.stream()
                             .anyMatch(worker -> worker.getTaskQueue().equals(queue))) {
+                        // No step on the same host follows one of the CPU queue.
                         boolean chunk = !queue.equals(TaskQueues.CPU) && !queue.equals(TaskQueues.TRAINING);
                         watched = chunk ? List.of(rest, chunkRest) : List.of(rest);
                     }

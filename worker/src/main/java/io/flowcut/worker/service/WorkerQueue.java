@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 
 /** A shared task queue that a worker may poll. */
 public enum WorkerQueue {
-    /** Workflows, and the steps that need no accelerator. */
+    /** Workflows, and the steps that need no GPU: all of the default method. */
     CPU(TaskQueues.CPU),
-    /** Flow, features and normalised cuts. */
+    /** The steps that run a network which the settings name. */
     GPU(TaskQueues.GPU),
-    /** The same for chunks that lost their hosts too often. */
+    /** Chunks of either queue that lost their hosts too often. */
     ONDEMAND(TaskQueues.ON_DEMAND),
     /** Legs of training, and validation and prediction of its rounds. */
     TRAINING(TaskQueues.TRAINING);

@@ -75,7 +75,10 @@ final class QuickVideos {
             String dataset = request.reportTo().orElseThrow();
             try {
                 VideoResult result = label(request.video());
-                report(dataset, VideoEnd.labelled(result).of(request.job()));
+                report(
+                        dataset,
+                        VideoEnd.labelled(result, GpuUse.of(result.stats(), request.config()))
+                                .of(request.job()));
                 return result;
             } catch (ApplicationFailure e) {
                 report(

@@ -7,15 +7,10 @@ import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.worker.run.Jobs;
-import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.error.FlowCutException;
-import io.temporal.api.enums.v1.TaskQueueKind;
-import io.temporal.api.enums.v1.TaskQueueType;
 import io.temporal.api.history.v1.ActivityTaskStartedEventAttributes;
 import io.temporal.api.history.v1.HistoryEvent;
-import io.temporal.api.taskqueue.v1.TaskQueue;
-import io.temporal.api.workflowservice.v1.DescribeTaskQueueRequest;
 import io.temporal.client.WorkflowClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -136,41 +131,26 @@ final class Cluster implements AutoCloseable {
         return run("result", job, "--json");
     }
 
-    /** Activities that wait in a queue, as KEDA's scaler asks for them. */
-    long backlog(String queue) {
-        return client.getWorkflowServiceStubs()
-                .blockingStub()
-                .describeTaskQueue(DescribeTaskQueueRequest.newBuilder()
-                        .setNamespace(client.getOptions().getNamespace())
-                        .setTaskQueue(
-                                TaskQueue.newBuilder().setName(queue).setKind(TaskQueueKind.TASK_QUEUE_KIND_NORMAL))
-                        .setTaskQueueType(TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY)
-                        .setReportStats(true)
-                        .build())
-                .getStats()
-                .getApproximateBacklogCount();
-    }
+    /** The first step of a chunk: when it came to its queue, and when which attempt at it began. */
+    record FlowStep(Instant scheduled, Instant started, int attempt) {}
 
-    /** A step on the queue of the GPUs: when it came there, and when which attempt at it began. */
-    record GpuStep(Instant scheduled, Instant started, int attempt) {}
-
-    /** The steps of a job that any worker of the GPU queue could begin, its videos being called video-0 and so on. */
-    List<GpuStep> gpuSteps(String job, int videos) {
-        List<GpuStep> steps = new ArrayList<>();
+    /** The first steps of the chunks of a job, its videos being called video-0 and so on. */
+    List<FlowStep> flowSteps(String job, int videos) {
+        List<FlowStep> steps = new ArrayList<>();
         for (int i = 0; i < videos; i++) {
             Map<Long, Instant> scheduled = new LinkedHashMap<>();
             for (HistoryEvent event :
                     client.fetchHistory(WorkflowIds.video(job, "video-" + i)).getEvents()) {
                 Instant time = Instant.ofEpochSecond(
                         event.getEventTime().getSeconds(), event.getEventTime().getNanos());
-                String queue = event.getActivityTaskScheduledEventAttributes()
-                        .getTaskQueue()
+                String type = event.getActivityTaskScheduledEventAttributes()
+                        .getActivityType()
                         .getName();
                 ActivityTaskStartedEventAttributes start = event.getActivityTaskStartedEventAttributes();
-                if (queue.equals(TaskQueues.GPU)) {
+                if (type.equals("EstimateFlow")) {
                     scheduled.put(event.getEventId(), time);
                 } else if (scheduled.containsKey(start.getScheduledEventId())) {
-                    steps.add(new GpuStep(scheduled.get(start.getScheduledEventId()), time, start.getAttempt()));
+                    steps.add(new FlowStep(scheduled.get(start.getScheduledEventId()), time, start.getAttempt()));
                 }
             }
         }

@@ -9,7 +9,6 @@ import io.flowcut.activities.testing.SmallDisk;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.run.Outputs;
-import io.flowcut.workflows.TaskQueues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -122,27 +121,26 @@ class FaultTest {
             assertLittleLost(cluster, KILLS);
             assertThat(cluster.jobs().status(job).gpu().framesTwice()).isPositive();
             // The attempts at a step are for its own errors, however many hosts it loses.
-            assertThat(cluster.gpuSteps(job, VIDEOS))
-                    .extracting(Cluster.GpuStep::attempt)
+            assertThat(cluster.flowSteps(job, VIDEOS))
+                    .extracting(Cluster.FlowStep::attempt)
                     .containsOnly(1);
         }
     }
 
-    /** The second job ends although nobody polls the queue of the accelerators. */
     @Test
-    void anotherRefinementNeedsNoAccelerator() throws Exception {
+    void theDefaultNeedsTheCpuQueueAloneAndAnotherRefinementNoFlow() throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
-            ProgramProcess first = cluster.worker();
-            assertUndisturbed(cluster, cluster.submit(videos));
-            assertLittleLost(cluster, 0);
-            assertThat(first.terminate(GRACE_SECONDS)).isZero();
-            Files.move(cluster.out(), folder.resolve("first"));
             cluster.worker("--queues", "cpu");
+            String first = cluster.submit(videos);
+            assertUndisturbed(cluster, first);
+            assertThat(cluster.jobs().status(first).gpu().seconds()).isZero();
+            assertLittleLost(cluster, 0);
+            Files.move(cluster.out(), folder.resolve("first"));
+
             String job = cluster.submit(videos, "--set", "crf.iterations=3");
             Cluster.Run result = cluster.result(job);
             assertThat(result.exitCode()).as(result.err()).isZero();
-            // One that had waited there, for however short, would have started a node.
-            assertThat(cluster.gpuSteps(job, VIDEOS)).isEmpty();
+            assertThat(cluster.flowSteps(job, VIDEOS)).isEmpty();
         }
     }
 
@@ -350,17 +348,14 @@ class FaultTest {
                 Cluster cluster = new Cluster(versioned, folder)) {
             cluster.with("FLOWCUT_WORKER_DEPLOYMENT", "faults");
             ProgramProcess old = cluster.worker("--set", "worker.buildId=one", "--make-current");
-            // The GPU pool of the new version is at zero.
             cluster.worker("--set", "worker.buildId=two", "--queues", "cpu");
             String job = cluster.submit(videos);
             cluster.await(job, status -> status.done() > 0);
             assertThat(promote(cluster)).contains("two is the current version");
             assertThat(old.terminate(30)).isZero();
-            while (cluster.backlog(TaskQueues.GPU) == 0) {
-                TimeUnit.MILLISECONDS.sleep(100);
-            }
+            // As KEDA starts one for what waits.
             ProgramProcess fresh =
-                    cluster.worker("--set", "worker.buildId=two", "--queues", "gpu", "--until-idle", "5");
+                    cluster.worker("--set", "worker.buildId=two", "--queues", "cpu", "--until-idle", "5");
             assertUndisturbed(cluster, job);
             assertLittleLost(cluster, 0);
             assertThat(fresh.waitFor(30)).isZero();

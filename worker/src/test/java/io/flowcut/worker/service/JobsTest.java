@@ -13,7 +13,10 @@ import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.LabelVideos;
+import io.temporal.api.common.v1.WorkflowExecution;
 import io.temporal.api.history.v1.HistoryEvent;
+import io.temporal.api.query.v1.WorkflowQuery;
+import io.temporal.api.workflowservice.v1.QueryWorkflowRequest;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowStub;
@@ -315,9 +318,9 @@ class JobsTest {
             assertThat(second.exitCode()).as(second.err()).isZero();
             cluster.await(second.lastLine(), status -> status.done() > 0);
 
-            Cluster.GpuStep waited = cluster.gpuSteps(second.lastLine(), 1).get(0);
-            assertThat(cluster.gpuSteps(first, 4))
-                    .extracting(Cluster.GpuStep::started)
+            Cluster.FlowStep waited = cluster.flowSteps(second.lastLine(), 1).get(0);
+            assertThat(cluster.flowSteps(first, 4))
+                    .extracting(Cluster.FlowStep::started)
                     .filteredOn(start -> start.isAfter(waited.scheduled()) && start.isBefore(waited.started()))
                     .hasSizeLessThanOrEqualTo(2);
         }
@@ -350,7 +353,12 @@ class JobsTest {
                     events.append(new String(event.toByteArray(), StandardCharsets.ISO_8859_1));
                 }
             }
+            for (String id : List.of(job, WorkflowIds.video(job, "video-0"))) {
+                events.append(metadataQuery(plain, id));
+            }
             String histories = events.toString();
+            assertThat(histories)
+                    .doesNotContain("Label 1 video", "Label the video", "optical flow", "Labelling", "Progress");
             assertThat(histories)
                     .contains("binary/encrypted", "encryption-key-id\022\003old", "encryption-key-id\022\003new");
             // Requests and results name the folder of the output.
@@ -360,6 +368,65 @@ class JobsTest {
                 assertThat(everything.contains(secret)).as(secret).isFalse();
                 assertThat(everything.contains(encoded(secret))).as(secret).isFalse();
             }
+        }
+    }
+
+    /** The answer to the query by which Temporal's UI reads the current details, as the service passes it on. */
+    private static String metadataQuery(WorkflowClient client, String id) {
+        QueryWorkflowRequest query = QueryWorkflowRequest.newBuilder()
+                .setNamespace(client.getOptions().getNamespace())
+                .setExecution(WorkflowExecution.newBuilder().setWorkflowId(id))
+                .setQuery(WorkflowQuery.newBuilder().setQueryType(WorkflowClient.QUERY_TYPE_WORKFLOW_METADATA))
+                .build();
+        return client.getWorkflowServiceStubs()
+                .blockingStub()
+                .queryWorkflow(query)
+                .getQueryResult()
+                .getPayloads(0)
+                .getData()
+                .toStringUtf8();
+    }
+
+    private static String details(WorkflowClient client, String id) throws Exception {
+        return JSON.readTree(metadataQuery(client, id)).path("currentDetails").asText();
+    }
+
+    @Test
+    void temporalsOwnToolsShowWhatAJobDoesAndHowFarItIs() throws Exception {
+        WorkflowClient client = server.client();
+        Path videos = videos(1, 40);
+        Files.writeString(videos.resolve("broken.mp4"), "no video");
+        try (Cluster cluster = new Cluster(server, folder)) {
+            cluster.worker("--queues", "cpu");
+            Cluster.Run submitted = cluster.run(Cluster.quick(
+                            "submit", videos.toString(), "--out", cluster.out().toString(), "--name", "*my* [clips](x)")
+                    .toArray(String[]::new));
+            String job = submitted.lastLine();
+            String video = WorkflowIds.video(job, "video-0");
+            cluster.await(job, status -> status.done() > 0 && status.videos().failed() == 1);
+
+            assertThat(details(client, video))
+                    .containsPattern("Progress: \\d+ of 40 frames \\(\\d+%\\)")
+                    .containsPattern("Time left: about \\d+ (s|min), as of 20");
+            assertThat(details(client, job))
+                    .startsWith("Labelling `*my* [clips](x)`")
+                    .contains(
+                            "Progress: 1 of 2 videos (50%)",
+                            "In progress: `video-0`", "Failed: 1 video; the last one, `broken`");
+            assertThat(client.newUntypedWorkflowStub(job).describe().getStaticSummary())
+                    .isEqualTo("Label 2 videos as `*my* [clips](x)`");
+            assertThat(client.newUntypedWorkflowStub(video).describe().getStaticSummary())
+                    .isEqualTo("Label the video `video-0`");
+
+            assertThat(cluster.result(job).exitCode()).isEqualTo(3);
+            assertThat(details(client, job))
+                    .contains("State: done", "2 of 2 videos (100%)")
+                    .doesNotContain("Time left");
+            assertThat(client.fetchHistory(video).getEvents())
+                    .filteredOn(HistoryEvent::hasActivityTaskScheduledEventAttributes)
+                    .map(event -> event.getUserMetadata().getSummary().getData().toStringUtf8())
+                    .contains("\"Estimate optical flow, frames 8 to 15\"", "\"Match masks into tracks\"")
+                    .doesNotContain("");
         }
     }
 

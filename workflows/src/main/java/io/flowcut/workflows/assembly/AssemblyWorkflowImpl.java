@@ -1,8 +1,11 @@
 package io.flowcut.workflows.assembly;
 
+import io.flowcut.workflows.ActivityStubs;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
@@ -30,14 +33,16 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
             .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED)
             .build();
 
-    private final WorkflowStatus status = new WorkflowStatus();
+    private final WorkflowStatus status = new WorkflowStatus(this::details);
+    private String title = "Assembling a training dataset";
     private int selected;
     private int total;
 
     @Override
     public AssemblyResult assembleDataset(AssemblyRequest request) {
+        title = "Assembling the training dataset " + Markdown.code(request.name());
         status.begin(Optional.of(request.name()), false);
-        AssemblyActivities activities = Workflow.newActivityStub(AssemblyActivities.class, OPTIONS);
+        ActivityStubs<AssemblyActivities> activities = new ActivityStubs<>(AssemblyActivities.class, OPTIONS);
         // One more for the writing.
         total = request.labels().size() + 1;
         status.stage("select");
@@ -48,19 +53,23 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
             if (failed(inWork)) {
                 break;
             }
-            inWork.add(Async.function(activities::selectSegments, new SelectRequest(labels, request.config()))
-                    .thenApply(selection -> {
-                        selected++;
-                        return selection;
-                    }));
+            String summary = "Select the segments of " + Markdown.code(labels);
+            inWork.add(
+                    Async.function(activities.to(summary)::selectSegments, new SelectRequest(labels, request.config()))
+                            .thenApply(selection -> {
+                                selected++;
+                                status.show();
+                                return selection;
+                            }));
         }
         List<SegmentSelection> selections = new ArrayList<>();
         for (Promise<SegmentSelection> selection : inWork) {
             selections.add(selection.get());
         }
         status.stage("write");
-        AssemblyResult result = activities.writeDataset(
-                new WriteRequest(request.name(), selections, request.config(), request.output()));
+        AssemblyResult result = activities
+                .to("Split and write the dataset")
+                .writeDataset(new WriteRequest(request.name(), selections, request.config(), request.output()));
         selected++;
         status.end("done");
         return result;
@@ -73,6 +82,10 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
             }
         }
         return false;
+    }
+
+    private Details details() {
+        return new Details(title, selected, total, "step", List.of());
     }
 
     @Override

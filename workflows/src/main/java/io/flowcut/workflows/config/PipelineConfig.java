@@ -51,6 +51,18 @@ public record PipelineConfig(
         return features.byNetwork() ? ChunkSteps.CUTS : ChunkSteps.MOTION;
     }
 
+    /**
+     * Whether a step goes to the GPU queue: it runs a network that these settings name, or hands its result to such a step in
+     * the scratch folder of their host. The small networks of the default method are not worth a GPU.
+     */
+    public boolean onGpuQueue(ChunkSteps.Step step) {
+        return switch (step) {
+            case FLOW -> flow.byNetwork() || steps() == ChunkSteps.CUTS;
+            case FEATURES, NCUT, PREDICT -> true;
+            case CRF -> outline.byNetwork();
+        };
+    }
+
     /** Whether a network finds the objects of a frame by itself; without one they are found in the whole video at once. */
     public boolean objectsByNetwork() {
         return steps() != ChunkSteps.MOTION;

@@ -1,11 +1,14 @@
 package io.flowcut.workflows.dataset;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.HistoryBudget;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
@@ -22,14 +25,15 @@ import io.temporal.activity.ActivityOptions;
 import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.TemporalFailure;
 import io.temporal.workflow.CancellationScope;
-import io.temporal.workflow.Workflow;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * As many videos a run as its history holds: page by page from the manifest in the store, through the window, their
@@ -46,10 +50,13 @@ public abstract class Labelling<R> implements LabellingControls {
     /** Bounds the payload of a recording. */
     static final int RECORDED_AT_A_TIME = 50;
 
+    /** Videos in work that the current details name. */
+    private static final int MOST_SHOWN = 10;
+
     /** A page, the recordings, and the assembly. */
     private static final int EVENTS_AT_THE_END = 6 * HistoryBudget.EVENTS_PER_ACTIVITY;
 
-    private final WorkflowStatus status = new WorkflowStatus();
+    private final WorkflowStatus status = new WorkflowStatus(this::details);
     private final Map<String, VideoEnd> ends = new HashMap<>();
     private final Deque<FailedVideo> latestFailures = new ArrayDeque<>();
     private Optional<VideoWindow> window = Optional.empty();
@@ -57,6 +64,7 @@ public abstract class Labelling<R> implements LabellingControls {
     private Optional<ArtifactRef> outcomes = Optional.empty();
     private Optional<ArtifactRef> retryOf = Optional.empty();
     private List<CarriedVideo> carried = List.of();
+    private String title = "Labelling videos";
     private boolean retryRequested;
     private int next;
     private int left;
@@ -73,6 +81,7 @@ public abstract class Labelling<R> implements LabellingControls {
 
     /** Labels the videos; the whole of the workflow, or the rest of it. */
     protected final R run(DatasetRequest request) {
+        title = "Labelling " + Markdown.code(request.name());
         status.begin(Optional.of(request.name()), request.searchAttributes());
         try {
             R result = finish(label(request));
@@ -88,7 +97,8 @@ public abstract class Labelling<R> implements LabellingControls {
     }
 
     private DatasetResult label(DatasetRequest request) {
-        DatasetActivities activities = activities(request.config().chunk());
+        ActivityStubs<DatasetActivities> activities =
+                activities(request.config().chunk());
         total = request.videos();
         left = total;
         request.resumeFrom().ifPresent(this::restore);
@@ -110,14 +120,17 @@ public abstract class Labelling<R> implements LabellingControls {
 
         status.stage("assemble");
         if (outcomes.isEmpty()) {
-            outcomes = Optional.of(activities.recordOutcomes(new OutcomesRequest(Optional.empty(), List.of())));
+            outcomes = Optional.of(activities
+                    .to("Record that there is no video")
+                    .recordOutcomes(new OutcomesRequest(Optional.empty(), List.of())));
         }
-        return activities.assemble(
-                new AssembleRequest(request.name(), outcomes.get(), request.config(), request.output()));
+        return activities
+                .to("Write annotations.json and segments.json")
+                .assemble(new AssembleRequest(request.name(), outcomes.get(), request.config(), request.output()));
     }
 
-    private static DatasetActivities activities(ChunkConfig chunk) {
-        return Workflow.newActivityStub(
+    private static ActivityStubs<DatasetActivities> activities(ChunkConfig chunk) {
+        return new ActivityStubs<>(
                 DatasetActivities.class,
                 ActivityOptions.newBuilder()
                         .setTaskQueue(TaskQueues.CPU)
@@ -129,7 +142,7 @@ public abstract class Labelling<R> implements LabellingControls {
     }
 
     /** Labels as many videos as the history of this run holds. */
-    private List<VideoOutcome> labelVideos(DatasetRequest request, DatasetActivities activities) {
+    private List<VideoOutcome> labelVideos(DatasetRequest request, ActivityStubs<DatasetActivities> activities) {
         ArtifactRef manifest = pages.orElseGet(() -> index(request, activities));
         pages = Optional.of(manifest);
         int size = Math.min(request.config().dataset().pageSize(), LARGEST_PAGE);
@@ -142,8 +155,10 @@ public abstract class Labelling<R> implements LabellingControls {
         return labelled;
     }
 
-    private static ArtifactRef index(DatasetRequest request, DatasetActivities activities) {
-        ManifestIndex index = activities.indexManifest(request.manifest());
+    private static ArtifactRef index(DatasetRequest request, ActivityStubs<DatasetActivities> activities) {
+        ManifestIndex index = activities
+                .to("Index the list of " + Markdown.count(request.videos(), "video"))
+                .indexManifest(request.manifest());
         if (index.videos() < request.videos()) {
             throw ErrorType.toFailure(FlowCutException.badInput(
                     request.manifest().uri(),
@@ -178,12 +193,13 @@ public abstract class Labelling<R> implements LabellingControls {
         }
     }
 
-    private void record(List<VideoOutcome> labelled, DatasetActivities activities) {
+    private void record(List<VideoOutcome> labelled, ActivityStubs<DatasetActivities> activities) {
         for (int first = 0; first < labelled.size(); first += RECORDED_AT_A_TIME) {
             int end = Math.min(first + RECORDED_AT_A_TIME, labelled.size());
             status.awaitRunning();
-            outcomes =
-                    Optional.of(activities.recordOutcomes(new OutcomesRequest(outcomes, labelled.subList(first, end))));
+            outcomes = Optional.of(activities
+                    .to("Record the outcomes of " + Markdown.count(end - first, "video"))
+                    .recordOutcomes(new OutcomesRequest(outcomes, labelled.subList(first, end))));
         }
     }
 
@@ -224,6 +240,30 @@ public abstract class Labelling<R> implements LabellingControls {
         gpu = gpu.plus(state.gpu());
         // The signal may have come before the workflow method began.
         retryRequested |= state.retryRequested();
+    }
+
+    private Details details() {
+        List<String> facts = new ArrayList<>();
+        if (frames > 0) {
+            facts.add("Labelled: " + Markdown.count(frames, "frame"));
+        }
+        List<RunningVideo> running = runningVideos();
+        if (!running.isEmpty()) {
+            String names = running.stream()
+                    .limit(MOST_SHOWN)
+                    .map(video -> Markdown.code(video.videoId()))
+                    .collect(Collectors.joining(", "));
+            String more = running.size() > MOST_SHOWN ? " and " + (running.size() - MOST_SHOWN) + " more" : "";
+            facts.add("In progress: " + names + more + " (child workflows show frames and time left)");
+        }
+        if (failedVideos > 0) {
+            FailedVideo last = latestFailures.peekLast();
+            String cause = last == null
+                    ? ""
+                    : "; the last one, " + Markdown.code(last.videoId()) + ": " + Markdown.longCode(last.message());
+            facts.add("Failed: " + Markdown.count(failedVideos, "video") + cause);
+        }
+        return new Details(title, total - left, total, "video", facts);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.flowcut.workflows.dataset;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import java.util.ArrayDeque;
@@ -9,7 +11,7 @@ import java.util.Optional;
 
 /** What is left of a pass, read from the store a page at a time, when the page before is used up. */
 final class PagedVideos {
-    private final DatasetActivities activities;
+    private final ActivityStubs<DatasetActivities> activities;
     private final ArtifactRef pages;
     private final Optional<ArtifactRef> retryOf;
     private final int pageSize;
@@ -24,7 +26,7 @@ final class PagedVideos {
      * @param left videos of the pass that were not taken yet
      */
     PagedVideos(
-            DatasetActivities activities,
+            ActivityStubs<DatasetActivities> activities,
             ArtifactRef pages,
             Optional<ArtifactRef> retryOf,
             int next,
@@ -46,7 +48,9 @@ final class PagedVideos {
     PlacedVideo next() {
         if (page.isEmpty()) {
             int count = Math.min(pageSize, left);
-            page.addAll(activities.readVideos(new VideosRequest(pages, retryOf, next, count)));
+            page.addAll(activities
+                    .to("Read the next " + Markdown.count(count, "video") + " of the list")
+                    .readVideos(new VideosRequest(pages, retryOf, next, count)));
         }
         PlacedVideo video = page.remove();
         next = video.position() + 1;

@@ -1,7 +1,9 @@
 package io.flowcut.workflows.dataset;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.HistoryBudget;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
@@ -100,7 +102,7 @@ final class VideoWindow {
     }
 
     private final DatasetRequest request;
-    private final DatasetActivities activities;
+    private final ActivityStubs<DatasetActivities> activities;
     private final WorkflowStatus status;
     private final Consumer<VideoOutcome> onOutcome;
     private final Map<String, VideoEnd> ends;
@@ -126,7 +128,7 @@ final class VideoWindow {
      */
     VideoWindow(
             DatasetRequest request,
-            DatasetActivities activities,
+            ActivityStubs<DatasetActivities> activities,
             WorkflowStatus status,
             Consumer<VideoOutcome> onOutcome,
             Map<String, VideoEnd> ends,
@@ -217,6 +219,7 @@ final class VideoWindow {
 
     private void begin(Video video) {
         inWork.put(video.entry.position(), video);
+        status.show();
         begin(() -> label(video));
     }
 
@@ -273,13 +276,17 @@ final class VideoWindow {
         inWork.remove(position);
         outcomes.put(position, outcome);
         onOutcome.accept(outcome);
+        status.show();
     }
 
     /** Writes the masks of a video; returns why that failed, if it did. */
     private Optional<FailureCause> export(VideoResult result) {
         exports++;
         try {
-            activities.exportMasks(new ExportRequest(result, request.config(), request.output()));
+            activities
+                    .to("Write the masks of "
+                            + Markdown.code(result.info().source().videoId()))
+                    .exportMasks(new ExportRequest(result, request.config(), request.output()));
             return Optional.empty();
         } catch (ActivityFailure e) {
             CancellationScope.throwCanceled();
@@ -349,6 +356,9 @@ final class VideoWindow {
                 VideoWorkflow.class,
                 ChildWorkflowOptions.newBuilder()
                         .setWorkflowId(video.names.workflowId())
+                        .setStaticSummary("Label the video " + Markdown.code(video.names.videoId()))
+                        .setStaticDetails("Source: "
+                                + Markdown.longCode(video.entry.video().uri()))
                         .setParentClosePolicy(ParentClosePolicy.PARENT_CLOSE_POLICY_ABANDON)
                         .setMemo(Map.of(
                                 "dataset",

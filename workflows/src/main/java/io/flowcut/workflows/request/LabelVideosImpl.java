@@ -1,5 +1,6 @@
 package io.flowcut.workflows.request;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 public final class LabelVideosImpl extends Labelling<LabelResult> implements RequestWorkflows.LabelVideos {
     private static final Logger LOG = Workflow.getLogger(LabelVideosImpl.class);
 
-    private final RequestActivities activities = Requests.activities();
+    private final ActivityStubs<RequestActivities> activities = Requests.activities();
     private Object asked = "";
     private Optional<OpenedLabels> opened = Optional.empty();
 
@@ -25,7 +26,9 @@ public final class LabelVideosImpl extends Labelling<LabelResult> implements Req
     public LabelResult labelVideos(Object request, @Nullable OpenedLabels rest) {
         asked = request;
         return Requests.run(() -> {
-            OpenedLabels labels = rest == null ? activities.openLabels(request) : rest;
+            OpenedLabels labels = rest == null
+                    ? activities.to("Check the request and find its videos").openLabels(request)
+                    : rest;
             opened = Optional.of(labels);
             try {
                 return run(labels.request());
@@ -38,7 +41,7 @@ public final class LabelVideosImpl extends Labelling<LabelResult> implements Req
 
     private void discard(OpenedLabels labels) {
         try {
-            activities.discardLabels(labels);
+            activities.to("Remove the unfinished labels").discardLabels(labels);
         } catch (ActivityFailure e) {
             LOG.warn("{} keeps what was staged: {}", labels.output(), e.getMessage());
         }
@@ -51,6 +54,8 @@ public final class LabelVideosImpl extends Labelling<LabelResult> implements Req
 
     @Override
     protected LabelResult finish(DatasetResult labelled) {
-        return activities.publishLabels(new StagedLabels(opened.orElseThrow(), labelled));
+        return activities
+                .to("Publish the labels and the report")
+                .publishLabels(new StagedLabels(opened.orElseThrow(), labelled));
     }
 }

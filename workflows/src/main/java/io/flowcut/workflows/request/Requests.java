@@ -1,5 +1,6 @@
 package io.flowcut.workflows.request;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.RetryPolicy;
@@ -16,8 +17,8 @@ import java.util.function.Supplier;
 final class Requests {
     private Requests() {}
 
-    static RequestActivities activities() {
-        return Workflow.newActivityStub(
+    static ActivityStubs<RequestActivities> activities() {
+        return new ActivityStubs<>(
                 RequestActivities.class,
                 ActivityOptions.newBuilder()
                         .setTaskQueue(TaskQueues.CPU)
@@ -33,6 +34,7 @@ final class Requests {
      * in any language see the cause first, and another attempt would do no more than the steps have tried.
      */
     static <T> T run(Supplier<T> work) {
+        Workflow.setCurrentDetails("Checking the request");
         try {
             return work.get();
         } catch (ActivityFailure e) {

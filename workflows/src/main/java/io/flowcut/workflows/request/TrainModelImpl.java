@@ -1,5 +1,6 @@
 package io.flowcut.workflows.request;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.Training;
@@ -11,14 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Understands the request, and trains the model. */
 public final class TrainModelImpl extends Training implements RequestWorkflows.TrainModel {
-    private final RequestActivities activities = Requests.activities();
+    private final ActivityStubs<RequestActivities> activities = Requests.activities();
     private Object asked = "";
 
     @Override
     public TrainResult trainModel(Object request, @Nullable TrainingRequest rest) {
         asked = request;
         return Requests.run(() -> {
-            TrainingResult trained = run(rest == null ? activities.openTraining(request) : rest);
+            TrainingResult trained =
+                    run(rest == null ? activities.to("Check the request").openTraining(request) : rest);
             RoundResult best = trained.bestRound();
             return new TrainResult(
                     "done",

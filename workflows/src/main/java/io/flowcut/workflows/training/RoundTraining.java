@@ -1,5 +1,6 @@
 package io.flowcut.workflows.training;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.TrainingLoopConfig;
@@ -31,7 +32,7 @@ final class RoundTraining {
 
     private final TrainingRequest request;
     private final TrainingData data;
-    private final TrainingActivities activities;
+    private final ActivityStubs<TrainingActivities> activities;
     private final WorkflowStatus status;
     private final Runnable legDone;
     private final TrainingLoopConfig loop;
@@ -43,7 +44,7 @@ final class RoundTraining {
             TrainingRequest request,
             TrainingData data,
             RoundState from,
-            TrainingActivities activities,
+            ActivityStubs<TrainingActivities> activities,
             WorkflowStatus status,
             Runnable legDone) {
         this.request = request;
@@ -141,9 +142,10 @@ final class RoundTraining {
 
     /** A leg in a scope of its own; empty when it was cancelled before it did anything, for a pause. */
     private Optional<LegResult> runLeg(long until) {
+        String summary = "Train round " + state.round() + " from step " + state.step() + " towards " + until;
         List<Promise<LegResult>> started = new ArrayList<>();
-        CancellationScope scope = Workflow.newCancellationScope(() -> started.add(
-                Async.function(activities::trainLeg, new LegRequest(data, request.config(), state, until))));
+        CancellationScope scope = Workflow.newCancellationScope(() -> started.add(Async.function(
+                activities.to(summary)::trainLeg, new LegRequest(data, request.config(), state, until))));
         leg = Optional.of(scope);
         try {
             scope.run();
@@ -180,8 +182,9 @@ final class RoundTraining {
         }
         status.stage("validate");
         status.awaitRunning();
-        Validation figures =
-                activities.validateModel(new ValidationRequest(data, request.config(), model.files(), model.step()));
+        Validation figures = activities
+                .to("Validate the model of step " + model.step())
+                .validateModel(new ValidationRequest(data, request.config(), model.files(), model.step()));
         state = state.judged(new TrainedModel(model.step(), model.files(), Optional.of(figures)));
     }
 }

@@ -1,8 +1,11 @@
 package io.flowcut.workflows.training;
 
+import io.flowcut.workflows.ActivityStubs;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
@@ -27,6 +30,7 @@ import io.temporal.workflow.Workflow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -41,12 +45,13 @@ public abstract class Training implements TrainingControls {
 
     private static final Logger LOG = Workflow.getLogger(Training.class);
 
-    private final WorkflowStatus status = new WorkflowStatus();
-    private final TrainingActivities trainer =
-            Workflow.newActivityStub(TrainingActivities.class, options(TaskQueues.TRAINING));
-    private final TrainingActivities cpu = Workflow.newActivityStub(TrainingActivities.class, options(TaskQueues.CPU));
-    private final TrackingActivities tracking =
-            Workflow.newActivityStub(TrackingActivities.class, options(TaskQueues.CPU));
+    private final WorkflowStatus status = new WorkflowStatus(this::details);
+    private final ActivityStubs<TrainingActivities> trainer =
+            new ActivityStubs<>(TrainingActivities.class, options(TaskQueues.TRAINING));
+    private final ActivityStubs<TrainingActivities> cpu =
+            new ActivityStubs<>(TrainingActivities.class, options(TaskQueues.CPU));
+    private final ActivityStubs<TrackingActivities> tracking =
+            new ActivityStubs<>(TrackingActivities.class, options(TaskQueues.CPU));
     private final List<RoundResult> finished = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private Optional<RoundTraining> training = Optional.empty();
@@ -54,12 +59,14 @@ public abstract class Training implements TrainingControls {
     private Optional<TrainingRequest> begun = Optional.empty();
     private Promise<Void> tracked = Workflow.newPromise(null);
     private Optional<String> runUrl = Optional.empty();
+    private String title = "Training a model";
 
     /** Goes on with the training in a new run of this workflow, whose history is empty; does not return. */
     protected abstract void continueAsNew(TrainingRequest rest);
 
     /** Trains the model; the whole of the workflow, or the rest of it. */
     protected final TrainingResult run(TrainingRequest request) {
+        title = "Training " + Markdown.code(request.name()) + " on " + Markdown.longCode(request.dataset());
         status.begin(Optional.of(request.name()), request.searchAttributes());
         config = Optional.of(request.config());
         try {
@@ -115,8 +122,13 @@ public abstract class Training implements TrainingControls {
             int next = finished.size() + 1;
             status.stage("predict");
             status.awaitRunning();
-            data = trainer.predictLabels(new LabelsRequest(
-                    data, request.config(), result.model().files(), next, request.output() + "rounds/" + next + "/"));
+            data = trainer.to("Predict the pseudo-labels of round " + next)
+                    .predictLabels(new LabelsRequest(
+                            data,
+                            request.config(),
+                            result.model().files(),
+                            next,
+                            request.output() + "rounds/" + next + "/"));
             round = prepare(request, data, next);
         }
     }
@@ -124,7 +136,7 @@ public abstract class Training implements TrainingControls {
     private TrainingState begin(TrainingRequest request) {
         status.stage("prepare");
         status.awaitRunning();
-        TrainingData data = cpu.openData(new DataRequest(request.dataset(), request.config()));
+        TrainingData data = cpu.to("Open the dataset").openData(new DataRequest(request.dataset(), request.config()));
         if (request.config().rounds().count() > 1 && data.validationSegments() == 0) {
             throw ErrorType.toFailure(new FlowCutException(
                     ErrorType.BAD_INPUT,
@@ -138,7 +150,7 @@ public abstract class Training implements TrainingControls {
 
     private RoundState prepare(TrainingRequest request, TrainingData data, int number) {
         RoundState start = RoundState.start(number, Workflow.currentTimeMillis());
-        return cpu.prepareRound(new RoundRequest(data, request.config(), start));
+        return cpu.to("Prepare round " + number).prepareRound(new RoundRequest(data, request.config(), start));
     }
 
     /** What was asked for, with how far it is now. */
@@ -153,7 +165,9 @@ public abstract class Training implements TrainingControls {
     /** Brings MLflow up to date beside the training; while one call is under way the next is left out. */
     private void track() {
         if (tracked.isCompleted()) {
-            tracked = Async.function(tracking::bringUpToDate, new TrackingRequest(soFar(), Stage.RUNNING, ""))
+            tracked = Async.function(
+                            tracking.to("Update the MLflow run")::bringUpToDate,
+                            new TrackingRequest(soFar(), Stage.RUNNING, ""))
                     .handle((told, failure) -> {
                         if (failure == null) {
                             noteRun(told);
@@ -165,7 +179,7 @@ public abstract class Training implements TrainingControls {
 
     private Tracked trackEnd(Stage stage, String cause) {
         tracked.get();
-        Tracked told = tracking.bringUpToDate(new TrackingRequest(soFar(), stage, cause));
+        Tracked told = tracking.to("End the MLflow run").bringUpToDate(new TrackingRequest(soFar(), stage, cause));
         noteRun(told);
         return told;
     }
@@ -176,6 +190,7 @@ public abstract class Training implements TrainingControls {
             if (!runUrl.equals(told.runUrl())) {
                 runUrl = told.runUrl();
                 Workflow.upsertMemo(Map.of(RUN_MEMO, url));
+                status.show();
             }
         });
     }
@@ -212,13 +227,14 @@ public abstract class Training implements TrainingControls {
         status.stage("publish");
         status.awaitRunning();
         int best = best().orElseThrow().round();
-        String model = cpu.publishModel(new PublishRequest(
-                request.name(),
-                Workflow.getInfo().getWorkflowId(),
-                request.config(),
-                finished,
-                best,
-                request.output()));
+        String model = cpu.to("Publish the model of round " + best)
+                .publishModel(new PublishRequest(
+                        request.name(),
+                        Workflow.getInfo().getWorkflowId(),
+                        request.config(),
+                        finished,
+                        best,
+                        request.output()));
         try {
             trackEnd(Stage.FINISHED, "").trouble().ifPresent(warnings::add);
         } catch (ActivityFailure e) {
@@ -227,6 +243,20 @@ public abstract class Training implements TrainingControls {
             warnings.add("tracking: " + FailureCause.of(e).message());
         }
         return new TrainingResult(first, finished, best, model, runUrl, warnings);
+    }
+
+    private Details details() {
+        TrainingProgress now = training();
+        List<String> facts = new ArrayList<>();
+        if (now.rounds() > 1 && now.round() > 0) {
+            facts.add("Self-training round: " + now.round() + " of at most " + now.rounds());
+        }
+        now.report().ifPresent(step -> facts.add(String.format(Locale.ROOT, "Loss: %.3f", step.loss())));
+        now.best()
+                .ifPresent(
+                        best -> facts.add(String.format(Locale.ROOT, "Best validation AP50: %.1f", 100 * best.ap50())));
+        runUrl.ifPresent(url -> facts.add("MLflow run: " + Markdown.longCode(url)));
+        return new Details(title, now.progress().done(), now.progress().total(), "step", facts);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.flowcut.workflows.video;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.ChunkSteps.Step;
@@ -23,7 +24,7 @@ final class ChunkPass {
     private final PipelineConfig config;
     private final ChunkConfig cut;
     private final List<Step> steps;
-    private final VideoActivities activities;
+    private final ActivityStubs<VideoActivities> activities;
     private final WorkflowStatus status;
     private final ChunkProgress progress;
     private final int first;
@@ -41,7 +42,7 @@ final class ChunkPass {
             PipelineConfig config,
             ChunkConfig cut,
             List<Step> steps,
-            VideoActivities activities,
+            ActivityStubs<VideoActivities> activities,
             WorkflowStatus status) {
         info = from.info();
         this.config = config;
@@ -73,6 +74,7 @@ final class ChunkPass {
         return new ChunkWindow(chunks(), cut.parallelism()).run(first, this::isMissing, chunk -> {
             work.accept(new ChunkRequest(info, frames(chunk), config));
             progress.passed(chunk);
+            status.show();
         });
     }
 
@@ -91,14 +93,16 @@ final class ChunkPass {
             progress.note(step.reusing(frames(chunk).size()));
         }
         progress.passed(chunk);
+        status.show();
         return false;
     }
 
     private void lookUp(int chunk) {
         lookedUpTo = Math.min(chunks(), chunk + LOOKED_UP);
         status.awaitRunning();
-        ChunksMissing found =
-                activities.findMissing(new ChunkSearch(info, config, chunk, lookedUpTo, steps.contains(Step.CRF)));
+        ChunksMissing found = activities
+                .to("Look up which of the chunks " + chunk + " to " + (lookedUpTo - 1) + " are stored")
+                .findMissing(new ChunkSearch(info, config, chunk, lookedUpTo, steps.contains(Step.CRF)));
         missing.addAll(found.chunks());
         Set<String> names = new HashSet<>();
         steps.forEach(step -> names.add(step.label()));

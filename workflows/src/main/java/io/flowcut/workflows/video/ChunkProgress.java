@@ -11,6 +11,7 @@ import java.util.Map;
 /** What is done of a video while a pass works on its chunks. */
 final class ChunkProgress {
     private final VideoInfo info;
+    private final PipelineConfig pipeline;
     private final ChunkConfig config;
     private final ChunkConfig cut;
     private final int stepsOfAChunk;
@@ -29,6 +30,7 @@ final class ChunkProgress {
      */
     ChunkProgress(VideoCheckpoint from, PipelineConfig pipeline, ChunkConfig cut, List<Step> pass) {
         info = from.info();
+        this.pipeline = pipeline;
         config = pipeline.chunk();
         this.cut = cut;
         stepsOfAChunk = pipeline.steps().all().size();
@@ -86,6 +88,6 @@ final class ChunkProgress {
 
     /** What all of it has taken of the GPU queue's workers so far. */
     GpuUse gpu() {
-        return GpuUse.of(stats.values());
+        return GpuUse.of(stats.values(), pipeline);
     }
 }

@@ -1,9 +1,13 @@
 package io.flowcut.workflows.video;
 
+import static io.flowcut.workflows.video.VideoStubs.summary;
+
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.ChunkSteps.Step;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.RetryPolicy;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
@@ -18,11 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * Runs the steps of a chunk on one host, where they hand their results to each other. When the host is lost, they begin again on
- * another one; after {@code chunk.maxPreemptions} losses on one that nobody takes away.
+ * another one; after {@code chunk.maxPreemptions} losses on one that is not preempted. The settings decide which queue
+ * that host polls ({@link PipelineConfig#onGpuQueue}).
  */
 final class HostRun {
     /** Activities of a chunk whose host is lost once; of one that is lost more often there are few. */
@@ -49,7 +55,7 @@ final class HostRun {
     void process(ChunkRequest chunk) {
         run(
                 chunk,
-                (queue, done) -> runSteps(chunk, queue, done),
+                (queues, done) -> runSteps(chunk, queues, done),
                 e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()),
                 stats);
     }
@@ -58,7 +64,9 @@ final class HostRun {
     void outline(ChunkRequest stretch) {
         run(
                 stretch,
-                (queue, done) -> done.accept(stubs.outlining(queue).refineMasks(stretch)),
+                (queues, done) -> done.accept(stubs.outlining(queues.apply(Step.CRF))
+                        .to(summary("Segment with SAM", stretch))
+                        .refineMasks(stretch)),
                 HostRun::isHostLost,
                 step -> stats.accept(step.as(Step.CRF.label())));
     }
@@ -66,16 +74,17 @@ final class HostRun {
     /** @param again whether another host may do better, also for what was lost from a scratch folder */
     private void run(
             ChunkRequest chunk,
-            BiConsumer<String, Consumer<StepStats>> steps,
+            BiConsumer<Function<Step, String>, Consumer<StepStats>> steps,
             Predicate<ActivityFailure> again,
             Consumer<StepStats> noted) {
-        int maxPreemptions = chunk.config().chunk().maxPreemptions();
+        PipelineConfig config = chunk.config();
+        int maxPreemptions = config.chunk().maxPreemptions();
         for (int start = 1; ; start++) {
             status.awaitRunning();
             boolean lastResort = maxPreemptions > 0 && start > maxPreemptions;
             List<StepStats> done = new ArrayList<>();
             try {
-                steps.accept(lastResort ? TaskQueues.ON_DEMAND : TaskQueues.GPU, done::add);
+                steps.accept(step -> lastResort ? TaskQueues.ON_DEMAND : sharedQueue(step, config), done::add);
                 done.forEach(noted);
                 return;
             } catch (ActivityFailure e) {
@@ -84,7 +93,7 @@ final class HostRun {
                 lost.forEach(noted);
                 Workflow.getMetricsScope()
                         .counter("flowcut_frames_lost")
-                        .inc(GpuUse.of(lost).lost());
+                        .inc(GpuUse.of(lost, config).lost());
                 CancellationScope.throwCanceled();
                 if (start == MOST_STARTS || !again.test(e)) {
                     throw e;
@@ -93,19 +102,31 @@ final class HostRun {
         }
     }
 
-    /** @param queue task queue of the hosts that may begin */
-    private void runSteps(ChunkRequest chunk, String queue, Consumer<StepStats> done) {
-        ChunkActivities host = stubs.anyHost(queue);
+    private static String sharedQueue(Step step, PipelineConfig config) {
+        return config.onGpuQueue(step) ? TaskQueues.GPU : TaskQueues.CPU;
+    }
+
+    /** @param queues task queue of the hosts that may begin a step */
+    private void runSteps(ChunkRequest chunk, Function<Step, String> queues, Consumer<StepStats> done) {
+        ActivityStubs<ChunkActivities> host = stubs.anyHost(queues.apply(Step.FLOW));
         for (Step step : chunk.config().steps().onHost()) {
             switch (step) {
                 case FLOW -> {
-                    FlowDone flow = host.estimateFlow(chunk);
+                    FlowDone flow =
+                            host.to(summary("Estimate optical flow", chunk)).estimateFlow(chunk);
                     done.accept(flow.stats());
-                    host = stubs.host(flow.queue());
+                    // A trained model reads no flow, so it need not follow flow to a host without a GPU.
+                    host = queues.apply(Step.FLOW).equals(TaskQueues.CPU)
+                            ? stubs.anyHost(queues.apply(Step.PREDICT))
+                            : stubs.host(flow.queue());
                 }
-                case FEATURES -> done.accept(host.extractFeatures(chunk));
-                case NCUT -> done.accept(host.cutFrames(chunk));
-                case PREDICT -> done.accept(host.predictMasks(chunk));
+                case FEATURES ->
+                    done.accept(host.to(summary("Extract features", chunk)).extractFeatures(chunk));
+                case NCUT ->
+                    done.accept(
+                            host.to(summary("Compute normalised cuts", chunk)).cutFrames(chunk));
+                case PREDICT ->
+                    done.accept(host.to(summary("Run inference", chunk)).predictMasks(chunk));
                 case CRF -> throw new IllegalStateException("masks are refined when all objects are found");
             }
         }

@@ -28,13 +28,9 @@ public record VideoEnd(
         }
     }
 
-    public static VideoEnd labelled(VideoResult result) {
+    public static VideoEnd labelled(VideoResult result, GpuUse gpu) {
         return new VideoEnd(
-                result.info().source().videoId(),
-                Optional.of(result),
-                Optional.empty(),
-                GpuUse.of(result.stats()),
-                Optional.empty());
+                result.info().source().videoId(), Optional.of(result), Optional.empty(), gpu, Optional.empty());
     }
 
     /** A video that failed or was cancelled. */

@@ -1,11 +1,11 @@
 package io.flowcut.workflows.video;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.error.RetryPolicy;
 import io.temporal.activity.ActivityCancellationType;
 import io.temporal.activity.ActivityOptions;
-import io.temporal.workflow.Workflow;
 import java.time.Duration;
 
 /** The activities of a video as its workflow calls them: on which queue, and for how long. */
@@ -28,27 +28,34 @@ final class VideoStubs {
                 .build();
     }
 
-    VideoActivities video() {
-        return Workflow.newActivityStub(
+    /** Any worker of the CPU queue. */
+    ActivityStubs<VideoActivities> video() {
+        return new ActivityStubs<>(
                 VideoActivities.class,
                 common.toBuilder().setTaskQueue(TaskQueues.CPU).build());
     }
 
-    /** Any host that polls the queue, for outlines by a network. */
-    VideoActivities outlining(String queue) {
-        return Workflow.newActivityStub(VideoActivities.class, onHost(queue).build());
+    /** Any host that polls the queue, for masks by SAM. */
+    ActivityStubs<VideoActivities> outlining(String queue) {
+        return new ActivityStubs<>(VideoActivities.class, onHost(queue).build());
     }
 
     /** Any host that polls the queue. */
-    ChunkActivities anyHost(String queue) {
-        return Workflow.newActivityStub(ChunkActivities.class, onHost(queue).build());
+    ActivityStubs<ChunkActivities> anyHost(String queue) {
+        return new ActivityStubs<>(ChunkActivities.class, onHost(queue).build());
     }
 
     /** The hosts that have the flow of a chunk. */
-    ChunkActivities host(String queue) {
-        return Workflow.newActivityStub(
+    ActivityStubs<ChunkActivities> host(String queue) {
+        return new ActivityStubs<>(
                 ChunkActivities.class,
                 onHost(queue).setScheduleToStartTimeout(HOST_GONE).build());
+    }
+
+    /** The summary of a step of a chunk. */
+    static String summary(String step, ChunkRequest chunk) {
+        return step + ", frames " + chunk.frames().first() + " to "
+                + (chunk.frames().end() - 1);
     }
 
     private ActivityOptions.Builder onHost(String queue) {

@@ -1,9 +1,12 @@
 package io.flowcut.workflows.video;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.GpuUse;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.ChunkSteps.Step;
 import io.flowcut.workflows.config.OutlineConfig;
@@ -32,10 +35,11 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
 
     private static final Logger LOG = Workflow.getLogger(VideoWorkflowImpl.class);
 
-    private final WorkflowStatus status = new WorkflowStatus();
+    private final WorkflowStatus status = new WorkflowStatus(this::details);
     private @Nullable ChunkProgress progress;
     private Optional<String> listener = Optional.empty();
     private Optional<CancellationScope> work = Optional.empty();
+    private String title = "Labelling a video";
     private boolean replaced;
     private long frames;
 
@@ -43,9 +47,12 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
     public VideoResult labelVideo(VideoRequest request) {
         // The signal may have come before the workflow method began.
         listener = listener.or(request::reportTo);
+        title = "Labelling the video " + Markdown.code(request.video().videoId()) + " from "
+                + Markdown.longCode(request.video().uri());
         try {
             VideoResult result = untilReplaced(request);
-            report(VideoEnd.labelled(result).of(request.job()));
+            report(VideoEnd.labelled(result, GpuUse.of(result.stats(), request.config()))
+                    .of(request.job()));
             return result;
         } catch (TemporalFailure e) {
             if (replaced) {
@@ -133,14 +140,16 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             });
             status.stage("objects");
             status.awaitRunning();
-            state = state.with(stubs.video().findObjects(all));
+            state = state.with(stubs.video()
+                    .to(config.objectsByNetwork() ? "Find the shots" : "Find the shots and their instances")
+                    .findObjects(all));
         }
         status.stage("masks");
         state = refine(request, state, stubs);
 
         status.stage("matching");
         status.awaitRunning();
-        MatchingResult matching = stubs.video().matchMasks(all);
+        MatchingResult matching = stubs.video().to("Match masks into tracks").matchMasks(all);
         List<StepStats> stats = new ArrayList<>(state.stats());
         stats.add(matching.stats());
         return new VideoResult(
@@ -167,10 +176,10 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                     stubs,
                     (stretch, done) -> new HostRun(stubs, status, done::note).outline(stretch));
         }
-        VideoActivities refining = outline.byNetwork() ? stubs.outlining(TaskQueues.GPU) : stubs.video();
+        ActivityStubs<VideoActivities> refining = outline.byNetwork() ? stubs.outlining(TaskQueues.GPU) : stubs.video();
         return pass(request, from, List.of(Step.CRF), length -> config.chunk(), stubs, (chunk, done) -> {
             status.awaitRunning();
-            done.note(refining.refineMasks(chunk));
+            done.note(refining.to(VideoStubs.summary("Refine masks", chunk)).refineMasks(chunk));
         });
     }
 
@@ -188,6 +197,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                 distinct, request.config(), cut.apply(distinct.info().frames()), steps, stubs.video(), status);
         ChunkProgress done = pass.progress();
         progress = done;
+        status.show();
         int next = pass.run(chunk -> work.accept(chunk, done));
         VideoCheckpoint state =
                 new VideoCheckpoint(from.info(), next, done.stats(), status.startedMillis(), from.shots());
@@ -214,7 +224,8 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
     private VideoCheckpoint probe(VideoRequest request, VideoStubs stubs) {
         status.stage("probe");
         status.awaitRunning();
-        return VideoCheckpoint.start(stubs.video().probe(request.video()), status.startedMillis());
+        return VideoCheckpoint.start(
+                stubs.video().to("Decode and check the video").probe(request.video()), status.startedMillis());
     }
 
     @Override
@@ -225,6 +236,12 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                 : status.progress(
                         done.stepsDone(), done.allSteps(), done.framesDone(), (long) done.framesDone(), frames);
         return all.with(gpu());
+    }
+
+    private Details details() {
+        Progress now = progress();
+        // Matching follows the last chunk, and takes little time.
+        return new Details(title, now.frames(), now.totalFrames(), "frame", List.of());
     }
 
     private GpuUse gpu() {

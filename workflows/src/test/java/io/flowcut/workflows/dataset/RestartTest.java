@@ -4,6 +4,7 @@ import static io.flowcut.workflows.testing.LabellingWorkers.await;
 import static io.flowcut.workflows.testing.LabellingWorkers.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.testing.FakeSteps;
 import io.flowcut.workflows.testing.LabellingWorkers;
@@ -99,7 +100,7 @@ class RestartTest {
     @Test
     void aLateReportOfAnAbandonedVideoIsNotTakenForTheNewOne(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        VideoEnd monday = VideoEnd.labelled(label(workers, ONE_VIDEO));
+        VideoEnd monday = VideoEnd.labelled(label(workers, ONE_VIDEO), GpuUse.NONE);
         steps.videosIn("file:/tuesday/", '2').behave(call -> {
             if (call.step().equals("flow")) {
                 DatasetWorkflow job = workers.client().newWorkflowStub(DatasetWorkflow.class, "labels");

@@ -12,6 +12,7 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.testing.LabellingWorkers;
+import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowOptions;
@@ -216,6 +217,11 @@ class TrainingWorkflowTest {
         WorkflowClient.start(workflow::trainModel, request(100, 0, 0, 1));
         await(() -> steps.calls.contains("train 1 0-100"));
         WorkflowStub stub = WorkflowStub.fromTyped(workflow);
+        // The test server hangs when an activity ends while it is cancelled, as the first call to MLflow might.
+        await(() -> environment.getWorkflowClient().fetchHistory("training").getEvents().stream()
+                        .filter(HistoryEvent::hasActivityTaskCompletedEventAttributes)
+                        .count()
+                == 3);
         stub.cancel();
         assertThatThrownBy(() -> stub.getResult(TrainingResult.class))
                 .isInstanceOf(WorkflowFailedException.class)

@@ -14,8 +14,11 @@ import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.DatasetConfig;
+import io.flowcut.workflows.config.FeaturesConfig;
+import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.ErrorType;
@@ -45,6 +48,8 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class VideoWorkflowTest {
@@ -78,7 +83,7 @@ class VideoWorkflowTest {
                 .containsSubsequence("flow v 0", "predict v 0", "flow v 16", "predict v 16", "objects v 0", "crf v 0");
         assertThat(steps.calls())
                 .filteredOn(call -> call.step().equals("predict"))
-                .allSatisfy(call -> assertThat(call.taskQueue()).isEqualTo(FakeSteps.HOST));
+                .allSatisfy(call -> assertThat(call.taskQueue()).isEqualTo(TaskQueues.GPU));
         assertThat(result.stats())
                 .map(StepStats::step)
                 .containsExactly("flow", "predict", "objects", "crf", "matching");
@@ -124,8 +129,7 @@ class VideoWorkflowTest {
                         "crf v 32",
                         "matching v 0");
         assertThat(steps.calls())
-                .allSatisfy(call -> assertThat(call.taskQueue())
-                        .isEqualTo(call.step().equals("flow") ? TaskQueues.GPU : TaskQueues.CPU));
+                .allSatisfy(call -> assertThat(call.taskQueue()).isEqualTo(TaskQueues.CPU));
         assertThat(result.stats())
                 .containsExactly(
                         new StepStats("flow", 40, 0, 1.5),
@@ -194,6 +198,49 @@ class VideoWorkflowTest {
                                 }));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "dis,  flowcut, '',    crf, '',                   0",
+        "dis,  motion,  '',    crf, '',                   0",
+        "raft, flowcut, '',    crf, flow,                 0.5",
+        "dis,  dino,    '',    crf, flow features ncut,   1.5",
+        "dis,  flowcut, model, crf, predict,              0.5",
+        "raft, flowcut, model, crf, flow predict,         1",
+        "dis,  flowcut, '',    sam, crf,                  0.5"
+    })
+    void onlyStepsWithANetworkOfTheSettingsTakeTheTimeOfGpuWorkers(
+            String flow,
+            String features,
+            String trained,
+            String masks,
+            String onGpu,
+            double seconds,
+            TestWorkflowEnvironment environment) {
+        PipelineConfig d = PipelineConfig.DEFAULT;
+        PipelineConfig config = new PipelineConfig(
+                d.chunk(),
+                new FlowConfig(flow, 1, 432),
+                new FeaturesConfig(features, "auto"),
+                d.ncut(),
+                d.crf(),
+                d.matching(),
+                new PredictionConfig(trained, 1, 0.3),
+                d.dataset(),
+                new OutlineConfig(masks));
+        VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);
+
+        workflow.labelVideo(new VideoRequest(FakeSteps.video("v"), config, Optional.empty()));
+
+        List<FakeSteps.Call> elsewhere = steps.calls().stream()
+                .filter(call -> !call.taskQueue().equals(TaskQueues.CPU))
+                .toList();
+        assertThat(String.join(" ", elsewhere.stream().map(FakeSteps.Call::step).toList()))
+                .isEqualTo(onGpu);
+        assertThat(elsewhere.stream().limit(1))
+                .allMatch(first -> first.taskQueue().equals(TaskQueues.GPU));
+        assertThat(workflow.progress().gpu()).isEqualTo(new GpuUse(seconds, 2, 0));
+    }
+
     @Test
     void whatHasTokenMasksNeedsNoAcceleratorAndWhatHasAllMasksNoWork(TestWorkflowEnvironment environment) {
         steps.frames("v", 72).moved(0, 1, 2, 3, 4).refined(1, 3);
@@ -230,7 +277,7 @@ class VideoWorkflowTest {
         assertThat(steps.calls("flow")).containsExactly("flow v 0", "flow v 0", "flow v 16");
         assertThat(steps.calls("features")).containsExactly("features v 0", "features v 16");
         assertThat(result.stats()).contains(new StepStats("flow", 48, 16, 0, 1.5, List.of()));
-        assertThat(GpuUse.of(result.stats())).isEqualTo(new GpuUse(3.5, 48, 16));
+        assertThat(GpuUse.of(result.stats(), request(16, 1).config())).isEqualTo(new GpuUse(3.5, 48, 16));
     }
 
     @Test
