@@ -1,4 +1,5 @@
-# Processors and spot GPUs, scaled by the backlog of their task queues; GPUs go away when there is nothing to do.
+# CPU workers and spot GPUs, scaled by the backlog of their task queues. The GPUs run the two networks named under config, and
+# scale to zero when there is nothing to do; a job with the default method starts none.
 image:
   repository: registry.example.com/flowcut
   tag: 0.1.0-cpu

@@ -319,6 +319,49 @@ func TestKedaWithTls(t *testing.T) {
 	}
 }
 
+// KEDA asks Temporal for a queue by the name that the program gives it there.
+func TestKedaWatchesTheQueuesThatWorkersPoll(t *testing.T) {
+	names, err := os.ReadFile("../../workflows/src/main/java/io/flowcut/workflows/TaskQueues.java")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, pool := range []string{"cpu", "gpu", "ondemand"} {
+		job := find(t, render(t, "gpu-keda"), "ScaledJob", release+"-flowcut-"+pool).Object["spec"].(map[string]any)
+		for _, trigger := range job["triggers"].([]any) {
+			queue := trigger.(map[string]any)["metadata"].(map[string]any)["taskQueue"].(string)
+			if !bytes.Contains(names, []byte(`"`+queue+`"`)) {
+				t.Errorf("the pool %s is scaled by %s, which no worker polls", pool, queue)
+			}
+		}
+	}
+}
+
+func TestTheDefaultMethodNeedsTheCpuQueueAlone(t *testing.T) {
+	objects := render(t, "default", "--set", "pools.cpu.queues={cpu}", "--set", "config.features.model=motion")
+	arguments := deploymentOf(t, objects, release+"-flowcut-cpu").Spec.Template.Spec.Containers[0].Args
+	if !slices.Equal(arguments[:3], []string{"worker", "--queues", "cpu"}) {
+		t.Errorf("started with %q", arguments)
+	}
+}
+
+// GKE mounts the NVIDIA driver at /usr/local/nvidia. A variable of a pod would replace the image's, and cannot extend it.
+func TestGpuPodsKeepTheLibraryPathOfTheirImage(t *testing.T) {
+	dockerfile, err := os.ReadFile("../../worker/Dockerfile")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !regexp.MustCompile(`LD_LIBRARY_PATH=\S*/usr/local/nvidia/lib64`).Match(dockerfile) {
+		t.Error("the image does not look for the driver where GKE mounts it")
+	}
+	for _, example := range examples {
+		for _, each := range render(t, example) {
+			if bytes.Contains(each.text, []byte("LD_LIBRARY_PATH")) {
+				t.Errorf("%s: %s replaces the library path of its image", example, each.GetName())
+			}
+		}
+	}
+}
+
 func TestAutoscalers(t *testing.T) {
 	gpu := find(t, render(t, "gpu-keda"), "ScaledJob", release+"-flowcut-gpu").Object["spec"].(map[string]any)
 	trigger := gpu["triggers"].([]any)[0].(map[string]any)["metadata"].(map[string]any)

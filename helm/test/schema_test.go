@@ -11,8 +11,8 @@ import (
 func TestWrongValuesAreRefused(t *testing.T) {
 	for _, wrong := range []struct{ values, message string }{
 		{"pools: {cpu: {queues: [tpu]}}", "'/pools/cpu/queues/0': value must be one of 'cpu', 'gpu', 'ondemand', 'training'"},
-		{"pools: {cpu: {queues: [cpu]}}", "no enabled pool polls the queue gpu"},
-		{"pools: {cpu: {queues: [cpu, gpu]}}", "no enabled pool polls the queue training"},
+		{"pools: {cpu: {queues: [gpu, training]}}", "no enabled pool polls the queue cpu"},
+		{"{pools: {cpu: {queues: [cpu]}}, config: {outline: {model: sam}}}", "no enabled pool polls the queue gpu"},
 		{"{config: {chunk: {maxPreemptions: 3}}, pools: {cpu: {queues: [cpu, gpu, training]}}}", "enable pools.ondemand"},
 		{"pools: {cpu: {replicas: two}}", "'/pools/cpu/replicas': got string, want integer"},
 		{"pools: {cpu: {replica: 2}}", "additional properties 'replica' not allowed"},

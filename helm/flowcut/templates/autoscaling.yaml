@@ -40,7 +40,7 @@ spec:
       metadata:
         endpoint: {{ $.Values.temporal.address | quote }}
         namespace: {{ $.Values.temporal.namespace | quote }}
-        taskQueue: flowcut-{{ $queue }}
+        taskQueue: flowcut-{{ ternary "gpu-ondemand" $queue (eq $queue "ondemand") }}
         queueTypes: {{ ternary "workflow,activity" "activity" (eq $queue "cpu") }}
         targetQueueSize: {{ $scaling.backlogPerReplica | quote }}
         activationTargetQueueSize: "0"

@@ -42,13 +42,19 @@
 {{- if lt (include "flowcut.metricsPort" . | int) 1024 -}}
 {{- fail "config.metrics.port: must be 1024 or more: the probes ask there, and the pods are not root" -}}
 {{- end -}}
-{{- range $queue := list "cpu" "gpu" "training" -}}
-{{- if not (has $queue $polled) -}}
-{{- fail (printf "pools: no enabled pool polls the queue %s; labelling needs cpu and gpu, training the third" $queue) -}}
+{{- if not (has "cpu" $polled) -}}
+{{- fail "pools: no enabled pool polls the queue cpu; every job needs it" -}}
+{{- end -}}
+{{- if not (has "gpu" $polled) -}}
+{{- range $section, $onCpu := dict "flow" (list "dis") "features" (list "flowcut" "motion") "prediction" (list "") "outline" (list "crf") -}}
+{{- $model := dig $section "model" (first $onCpu) $.Values.config -}}
+{{- if not (has $model $onCpu) -}}
+{{- fail (printf "pools: no enabled pool polls the queue gpu, where the steps of config.%s.model=%s go" $section $model) -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- if and (dig "chunk" "maxPreemptions" 0 .Values.config) (not (has "ondemand" $polled)) -}}
-{{- fail "config.chunk.maxPreemptions: no enabled pool polls the queue ondemand; enable pools.ondemand, on nodes that nobody takes away" -}}
+{{- fail "config.chunk.maxPreemptions: no enabled pool polls the queue ondemand; enable pools.ondemand, on nodes that are not preempted" -}}
 {{- end -}}
 {{- if and .Values.monitoring.podMonitor.enabled .Values.monitoring.serviceMonitor.enabled -}}
 {{- fail "monitoring: podMonitor and serviceMonitor would scrape every worker twice; enable one" -}}
