@@ -97,11 +97,11 @@ final class BlobDownload {
                 return;
             } catch (NetworkException e) {
                 vain = size() > before ? 0 : vain + 1;
-                if (vain == ATTEMPTS) {
+                if (vain == ATTEMPTS || e.trouble instanceof HubConnection.BusyException) {
                     throw HubFailure.network(
                             file.model(),
                             "the download of " + file.name() + " from "
-                                    + file.place().getHost() + " stopped after "
+                                    + file.place().host() + " stopped after "
                                     + before + " bytes, from where the next one goes on: it "
                                     + HubFailure.reason(e.trouble),
                             e.trouble);
@@ -179,7 +179,7 @@ final class BlobDownload {
         Files.delete(partial);
         throw FlowCutException.storage(
                 "model " + file.model(),
-                file.name() + " came damaged from " + file.place().getHost()
+                file.name() + " came damaged from " + file.place().host()
                         + " and was thrown away: its size or digest is not the one that the hub names",
                 null);
     }

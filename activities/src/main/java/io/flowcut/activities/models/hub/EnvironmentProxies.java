@@ -8,70 +8,106 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
-import java.util.HashMap;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
+import okhttp3.Credentials;
+import okhttp3.HttpUrl;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
 
-/** The proxies that HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY name, in capitals or not; Java knows none of them. */
+/**
+ * The proxies that HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY name, in capitals or not; Java knows none of them. A value is
+ * read when a request needs it, so one that cannot be used does not matter offline.
+ */
 final class EnvironmentProxies extends ProxySelector {
-    private final Map<String, Proxy> proxies = new HashMap<>();
-    private final List<String> direct;
+    private static final String PASSWORD = "Proxy-Authorization";
 
-    private EnvironmentProxies(Map<String, String> environment) {
-        for (String name : List.of("http_proxy", "https_proxy")) {
-            String own = variable(environment, name);
-            String address = own.isEmpty() ? variable(environment, "all_proxy") : own;
-            if (!address.isEmpty()) {
-                proxies.put(name.replace("_proxy", ""), proxy(name.toUpperCase(Locale.ROOT), address));
-            }
-        }
-        direct = Stream.of(variable(environment, "no_proxy").split(","))
-                .map(host -> host.strip().toLowerCase(Locale.ROOT).replaceFirst("^\\*?\\.", ""))
-                .filter(host -> !host.isEmpty())
-                .toList();
+    private final Map<String, String> environment;
+
+    EnvironmentProxies(Map<String, String> environment) {
+        this.environment = Map.copyOf(environment);
     }
 
-    /**
-     * Where the environment names no proxy, those that Java was started with hold.
-     *
-     * @throws FlowCutException of type Config when a value is none that Java's client can use
-     */
-    static ProxySelector of(Map<String, String> environment) {
-        EnvironmentProxies named = new EnvironmentProxies(environment);
-        return named.proxies.isEmpty() ? Objects.requireNonNullElse(ProxySelector.getDefault(), named) : named;
+    /** A proxy, and the value of the header with its name and password. */
+    private record Named(Proxy proxy, Optional<String> credentials) {}
+
+    /** Lets a client use these proxies. Their passwords are sent unasked, and never into a tunnel. */
+    OkHttpClient.Builder configure(OkHttpClient.Builder client) {
+        return client.proxySelector(this)
+                .proxyAuthenticator(
+                        (route, refusal) -> refusal.request().method().equals("CONNECT")
+                                        && refusal.request().header(PASSWORD) == null
+                                ? Optional.of(authorised(refusal.request()))
+                                        .filter(again -> again.header(PASSWORD) != null)
+                                        .orElse(null)
+                                : null)
+                .addNetworkInterceptor(chain ->
+                        chain.proceed(chain.request().isHttps() ? chain.request() : authorised(chain.request())));
     }
 
-    private static String variable(Map<String, String> environment, String name) {
-        String capitals = environment.getOrDefault(name.toUpperCase(Locale.ROOT), "");
-        return environment.getOrDefault(name, capitals).strip();
+    private Request authorised(Request request) {
+        return named(request.url().uri())
+                .flatMap(Named::credentials)
+                .map(credentials ->
+                        request.newBuilder().header(PASSWORD, credentials).build())
+                .orElse(request);
     }
 
-    private static Proxy proxy(String variable, String address) {
-        try {
-            URI proxy = URI.create(address.contains("://") ? address : "http://" + address);
-            if (proxy.getHost() != null && "http".equals(proxy.getScheme())) {
-                int port = proxy.getPort() < 0 ? 80 : proxy.getPort();
-                return new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.getHost(), port));
-            }
-        } catch (IllegalArgumentException e) {
-            // Said below, without the value: it may hold a password.
-        }
-        throw new FlowCutException(
-                ErrorType.CONFIG, variable + ": its value is not allowed; allowed: http://HOST:PORT");
+    private String variable(String name) {
+        return environment
+                .getOrDefault(name.toLowerCase(Locale.ROOT), environment.getOrDefault(name, ""))
+                .strip();
     }
 
-    @Override
-    public List<Proxy> select(URI place) {
+    private Optional<Named> named(URI place) {
+        return Stream.of(place.getScheme().toUpperCase(Locale.ROOT) + "_PROXY", "ALL_PROXY")
+                .filter(name -> !variable(name).isEmpty() && !isDirect(place))
+                .findFirst()
+                .map(this::read);
+    }
+
+    private boolean isDirect(URI place) {
         String host = place.getHost().toLowerCase(Locale.ROOT);
-        boolean near = direct.stream()
+        return Stream.of(variable("NO_PROXY").split(","))
+                .map(name -> name.strip().toLowerCase(Locale.ROOT).replaceFirst("^\\*?\\.", ""))
                 .anyMatch(name -> name.equals("*")
                         || name.equals(host)
                         || name.equals(host + ":" + place.getPort())
                         || host.endsWith("." + name));
-        return List.of(near ? Proxy.NO_PROXY : proxies.getOrDefault(place.getScheme(), Proxy.NO_PROXY));
+    }
+
+    private Named read(String name) {
+        String address = variable(name);
+        boolean socks = address.matches("socks5h?://.*");
+        HttpUrl url = HttpUrl.parse(
+                address.contains("://") ? address.replaceFirst("^socks5h?", "http") : "http://" + address);
+        if (url == null || url.isHttps() || (socks && !url.username().isEmpty())) {
+            // Without the value: it may hold a password.
+            throw new FlowCutException(
+                    ErrorType.CONFIG,
+                    name
+                            + ": its value is not allowed; allowed: http://[USER:PASSWORD@]HOST:PORT or socks5://HOST:PORT");
+        }
+        return new Named(
+                new Proxy(
+                        socks ? Proxy.Type.SOCKS : Proxy.Type.HTTP,
+                        InetSocketAddress.createUnresolved(url.host(), url.port())),
+                Optional.of(url.username())
+                        .filter(user -> !user.isEmpty())
+                        .map(user -> Credentials.basic(user, url.password(), StandardCharsets.UTF_8)));
+    }
+
+    /** Where the environment names no proxy, those that Java was started with hold. */
+    @Override
+    public List<Proxy> select(URI place) {
+        ProxySelector java = ProxySelector.getDefault();
+        return named(place)
+                .map(named -> List.of(named.proxy()))
+                .orElseGet(() -> java == null || isDirect(place) ? List.of(Proxy.NO_PROXY) : java.select(place));
     }
 
     /** There is no other to turn to; who asked is told of the failure. */

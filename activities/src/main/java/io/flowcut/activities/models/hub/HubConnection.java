@@ -5,206 +5,224 @@ import io.flowcut.activities.storage.Json;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpHeaders;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashSet;
+import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import okhttp3.HttpUrl;
+import okhttp3.Interceptor;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Questions to the hub. An {@link IOException} is a trouble that may pass, a {@link FlowCutException} a refusal. The token
- * goes to the hub alone, not to the stores that it sends us on to.
+ * Requests to the hub. An {@link IOException} is a trouble that may pass, a {@link FlowCutException} a refusal. The token
+ * goes to the hub alone, not to the stores that it redirects to.
  */
 final class HubConnection {
     /** What the hub says of a model at a revision. */
     record Listing(String commit, String licence, Set<String> files) {}
 
     /** A file at a commit; {@code size} is -1 where the hub does not say. */
-    record RemoteFile(String model, String name, URI place, String etag, long size) {}
+    record RemoteFile(String model, String name, HttpUrl place, String etag, long size) {}
 
     /** Content that begins at a byte of its file. */
     record Content(InputStream stream, long start) {}
 
-    /** {@code missing} says what is not there when the answer is 404; {@code from} is the first byte that is wanted. */
-    private record Question(String model, String missing, String method, long from, Duration patience) {}
+    private static final Logger log = LoggerFactory.getLogger(HubConnection.class);
 
-    private static final int MOST_REDIRECTS = 10;
     /** A server that takes longer to open a connection is not there, however long its answers may take. */
     private static final Duration CONNECT = Duration.ofSeconds(30);
-    /** Answers to one who asks too much or too early; those from 500 on are troubles, too. */
-    private static final Set<Integer> PASSING = Set.of(408, 425, 429);
 
-    private static final int NOT_FOUND = 404;
-    private static final Set<Integer> NOT_ALLOWED = Set.of(401, 403);
+    /** As many as the official client makes. */
+    private static final int RETRIES = 5;
+
+    /** The hub counts requests in windows of five minutes; whoever is told to wait far longer had better hear of it. */
+    private static final long LONGEST_WAIT_SECONDS = 900;
+
+    /** No request is left, and the window ends in so many seconds. */
+    private static final Pattern EXHAUSTED = Pattern.compile("\\br\\s*=\\s*0\\s*;\\s*t\\s*=\\s*(\\d{1,9})");
 
     private final HubOptions options;
-    private final HttpClient client;
+    private final HttpUrl hub;
+    private final OkHttpClient questions;
+    private final OkHttpClient downloads;
 
     HubConnection(HubOptions options) {
         this.options = options;
-        client = HttpClient.newBuilder()
+        hub = HttpUrl.get(options.endpoint().toString());
+        questions = options.proxies()
+                .configure(new OkHttpClient.Builder())
                 // Downloads are faster so, and some proxies know no other.
-                .version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NEVER)
+                .protocols(List.of(Protocol.HTTP_1_1))
                 .connectTimeout(options.answerWait().compareTo(CONNECT) < 0 ? options.answerWait() : CONNECT)
-                .proxy(options.proxies())
+                .readTimeout(options.answerWait())
+                .addNetworkInterceptor(this::hop)
                 .build();
+        downloads = questions.newBuilder().readTimeout(options.dataWait()).build();
     }
 
-    Listing list(String model, String revision) throws IOException {
-        URI place = place("/api/models/" + model + "/revision/" + encoded(revision));
-        Question question = new Question(
-                model, "no such model, or no revision " + revision + " of it", "GET", 0, options.answerWait());
-        try (InputStream body = ask(question, place).body()) {
-            JsonNode answer = Json.COMPACT.readTree(body);
+    /** @param retry whether to wait for a hub that is busy; there is no need where the cache can answer */
+    Listing list(String model, String revision, boolean retry) throws IOException {
+        HttpUrl place = place("api/models/" + model + "/revision")
+                .addPathSegment(revision)
+                .build();
+        String missing = "no such model, or no revision " + revision + " of it";
+        try (Response response =
+                ask(questions, new Request.Builder().url(place), model, missing, retry ? RETRIES : 0)) {
+            JsonNode answer = Json.COMPACT.readTree(response.body().byteStream());
             String commit = answer.path("sha").asText();
             if (!HubCache.isCommit(commit)) {
                 throw new IOException("its answer names no commit");
             }
-            Set<String> files = new HashSet<>();
-            answer.path("siblings")
-                    .forEach(file -> files.add(file.path("rfilename").asText()));
+            Set<String> files = Set.copyOf(answer.path("siblings").findValuesAsText("rfilename"));
             return new Listing(commit, Licence.of(answer.path("cardData")), files);
         }
     }
 
     RemoteFile find(String model, String commit, String name) throws IOException {
-        String path = Stream.of(name.split("/")).map(HubConnection::encoded).collect(Collectors.joining("/"));
-        URI place = place("/" + model + "/resolve/" + commit + "/" + path);
-        HttpResponse<InputStream> answer =
-                ask(new Question(model, "no file " + name + " of it", "HEAD", 0, options.answerWait()), place);
-        answer.body().close();
-        HttpHeaders headers = answer.headers();
-        String etag = headers.firstValue("x-linked-etag")
-                .or(() -> headers.firstValue("etag"))
-                .map(quoted -> quoted.replaceFirst("^W/", "").replace("\"", ""))
-                .orElse("");
-        if (!etag.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,150}")) {
-            throw new IOException("its answer has no digest of " + name);
+        HttpUrl place = place(model + "/resolve/" + commit + "/" + name).build();
+        try (Response answer =
+                ask(questions, new Request.Builder().url(place).head(), model, "no file " + name + " of it", RETRIES)) {
+            String etag = header(answer, "X-Linked-Etag", header(answer, "ETag", ""))
+                    .replaceFirst("^W/", "")
+                    .replace("\"", "");
+            if (!etag.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,150}")) {
+                throw new IOException("its answer has no digest of " + name);
+            }
+            // A redirect has a length of its own.
+            String size =
+                    header(answer, "X-Linked-Size", answer.isSuccessful() ? header(answer, "Content-Length", "") : "");
+            return new RemoteFile(model, name, place, etag, size.matches("[0-9]{1,18}") ? Long.parseLong(size) : -1);
         }
-        // A redirect has a length of its own.
-        Optional<String> size = headers.firstValue("x-linked-size")
-                .or(() -> answer.statusCode() / 100 == 2 ? headers.firstValue("content-length") : Optional.empty());
-        return new RemoteFile(
-                model,
-                name,
-                place,
-                etag,
-                size.filter(digits -> digits.matches("[0-9]{1,18}"))
-                        .map(Long::valueOf)
-                        .orElse(-1L));
     }
 
     /** Opens a file, from a byte on where the server can do that. */
     Content open(RemoteFile file, long from) throws IOException {
-        Question question =
-                new Question(file.model(), "no file " + file.name() + " of it", "GET", from, options.dataWait());
-        HttpResponse<InputStream> answer = ask(question, file.place());
-        return new Content(answer.body(), answer.statusCode() == 206 ? from : 0);
+        Request.Builder request = new Request.Builder().url(file.place());
+        if (from > 0) {
+            request.header("Range", "bytes=" + from + "-");
+        }
+        Response answer = ask(downloads, request, file.model(), "no file " + file.name() + " of it", RETRIES);
+        return new Content(answer.body().byteStream(), answer.code() == 206 ? from : 0);
     }
 
-    private URI place(String path) {
-        return URI.create(options.endpoint() + path);
+    private HttpUrl.Builder place(String path) {
+        return hub.newBuilder().addPathSegments(path);
     }
 
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    private static String header(Response answer, String name, String otherwise) {
+        return Objects.requireNonNullElse(answer.header(name), otherwise);
     }
 
-    private HttpResponse<InputStream> ask(Question question, URI first) throws IOException {
-        URI place = first;
-        for (int redirects = 0; redirects < MOST_REDIRECTS; redirects++) {
-            HttpResponse<InputStream> answer = send(question, place);
-            int status = answer.statusCode();
-            if (status / 100 == 2) {
+    /** @param missing what is not there when the answer is 404 */
+    private Response ask(OkHttpClient client, Request.Builder request, String model, String missing, int retries)
+            throws IOException {
+        request.header("User-Agent", "flowcut").header("Accept-Encoding", "identity");
+        for (int retry = 0; ; retry++) {
+            Response answer = client.newCall(request.build()).execute();
+            int status = answer.code();
+            if (answer.isSuccessful()
+                    || (answer.isRedirect() && answer.request().method().equals("HEAD"))) {
                 return answer;
             }
-            Optional<String> next = answer.headers().firstValue("location");
-            if (status / 100 != 3 || next.isEmpty()) {
-                answer.body().close();
-                throw refusal(question, status);
+            answer.close();
+            if (status < 500 && status != 408 && status != 425 && status != 429) {
+                throw refusal(model, missing, status);
             }
-            URI target = target(place, next.get());
-            if (question.method().equals("HEAD") && !isHub(target)) {
-                // The hub itself says what the file is; a store knows less.
-                return answer;
+            long seconds = secondsToWait(answer).orElse(Math.min(8, 1L << retry));
+            if (retry == retries || seconds > LONGEST_WAIT_SECONDS) {
+                throw new BusyException(status, secondsToWait(answer));
             }
-            answer.body().close();
-            place = target;
-        }
-        throw new IOException("it sends from one address to the next without end");
-    }
-
-    private HttpResponse<InputStream> send(Question question, URI place) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(place)
-                .method(question.method(), HttpRequest.BodyPublishers.noBody())
-                .timeout(question.patience())
-                .header("User-Agent", "flowcut")
-                .header("Accept-Encoding", "identity");
-        if (isHub(place) && !options.token().isEmpty()) {
-            request.header("Authorization", "Bearer " + options.token());
-        }
-        if (question.from() > 0) {
-            request.header("Range", "bytes=" + question.from() + "-");
-        }
-        try {
-            return client.send(
-                    request.build(),
-                    head -> HttpResponse.BodySubscribers.mapping(
-                            HttpResponse.BodySubscribers.ofInputStream(),
-                            body -> PatientStream.of(body, question.patience())));
-        } catch (InterruptedException e) {
-            throw HubFailure.interrupted(question.model(), e);
-        }
-    }
-
-    private static URI target(URI place, String location) throws IOException {
-        try {
-            URI target = place.resolve(location);
-            boolean safe = "https".equals(target.getScheme())
-                    || ("http".equals(target.getScheme()) && "http".equals(place.getScheme()));
-            if (safe && target.getHost() != null) {
-                return target;
+            log.warn(
+                    "model {}: {} answers with status {}; retry {} of {} in {} s",
+                    model,
+                    answer.request().url().host(),
+                    status,
+                    retry + 1,
+                    retries,
+                    seconds);
+            try {
+                // Pods that started together are not to return together.
+                Thread.sleep(1000 * seconds + ThreadLocalRandom.current().nextLong(1 + Math.min(250 * seconds, 5000)));
+            } catch (InterruptedException e) {
+                throw HubFailure.interrupted(model, e);
             }
-        } catch (IllegalArgumentException e) {
-            // Said below, without the address: it may be signed.
         }
-        throw new IOException("it sends on to an address that cannot be used");
     }
 
-    private boolean isHub(URI place) {
-        URI hub = options.endpoint();
-        return Objects.equals(place.getScheme(), hub.getScheme())
-                && hub.getHost().equalsIgnoreCase(place.getHost())
-                && port(place) == port(hub);
+    /** The hub has been waited for as long as is of use. */
+    static final class BusyException extends IOException {
+        BusyException(int status, Optional<Long> seconds) {
+            super("it answers with status " + status
+                    + seconds.map(wait -> " and asks to wait " + wait + " s").orElse(""));
+        }
     }
 
-    private static int port(URI place) {
-        return place.getPort() >= 0 ? place.getPort() : "https".equals(place.getScheme()) ? 443 : 80;
+    /** What the server asks for by RateLimit, or by Retry-After in seconds or as a date. */
+    private static Optional<Long> secondsToWait(Response answer) {
+        Matcher limit = EXHAUSTED.matcher(header(answer, "RateLimit", ""));
+        if (limit.find()) {
+            // It rounds down.
+            return Optional.of(Long.parseLong(limit.group(1)) + 1);
+        }
+        String after = header(answer, "Retry-After", "");
+        return after.matches("[0-9]{1,9}")
+                ? Optional.of(Long.parseLong(after))
+                : Optional.ofNullable(answer.headers().getInstant("Retry-After"))
+                        .map(time -> Math.max(
+                                0, Duration.between(Instant.now(), time).toSeconds() + 1));
     }
 
-    private FlowCutException refusal(Question question, int status) throws IOException {
-        if (status >= 500 || PASSING.contains(status)) {
-            throw new IOException("it answers with status " + status);
+    /** One request of a chain of redirects. */
+    private Response hop(Interceptor.Chain chain) throws IOException {
+        Request request = chain.request();
+        boolean withToken = isHub(request.url()) && !options.token().isEmpty();
+        Response answer = chain.proceed(
+                withToken
+                        ? request.newBuilder()
+                                .header("Authorization", "Bearer " + options.token())
+                                .build()
+                        : request);
+        if (!answer.isRedirect()) {
+            return answer;
         }
-        if (status == NOT_FOUND) {
-            return HubFailure.missing(question.model(), options.endpoint() + " has " + question.missing());
+        String location = answer.header("Location");
+        HttpUrl next = location == null ? null : request.url().resolve(location);
+        if (next == null || (request.isHttps() && !next.isHttps())) {
+            answer.close();
+            // Without the address: it may be signed.
+            throw new IOException("it redirects to an address that cannot be used");
         }
-        // The hub gives the same answer for a model that is not there, so as not to tell which ones are.
+        // The hub itself says what a file is, and a store knows less; OkHttp follows no redirect without an address.
+        boolean last = request.method().equals("HEAD") && !isHub(next);
+        Response.Builder passed = answer.newBuilder().request(request);
+        return (last ? passed.removeHeader("Location") : passed).build();
+    }
+
+    private boolean isHub(HttpUrl place) {
+        return place.isHttps() == hub.isHttps() && place.host().equals(hub.host()) && place.port() == hub.port();
+    }
+
+    private FlowCutException refusal(String model, String missing, int status) {
         return HubFailure.missing(
-                question.model(),
-                NOT_ALLOWED.contains(status)
-                        ? "it needs a token that may read it (HF_TOKEN), or its licence must be accepted at "
-                                + place("/" + question.model()) + ", or there is no such model"
-                        : options.endpoint() + " refuses it with status " + status);
+                model,
+                switch (status) {
+                    case 404 -> options.endpoint() + " has " + missing;
+                    // The hub gives the same answer for a model that is not there, so as not to tell which ones are.
+                    case 401, 403 ->
+                        "it needs a token that may read it (HF_TOKEN), or its licence must be accepted at "
+                                + place(model) + ", or there is no such model";
+                    case 407 -> "the proxy asks for a name and password, or refuses those in its address";
+                    default -> options.endpoint() + " refuses it with status " + status;
+                });
     }
 }

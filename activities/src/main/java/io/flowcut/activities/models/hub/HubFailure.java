@@ -5,7 +5,8 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.http.HttpTimeoutException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -43,12 +44,12 @@ final class HubFailure {
                 e);
     }
 
-    /** What an exception of Java's client means; many have no text of their own. */
+    /** What an exception of the HTTP client means; many have no text of their own. */
     static String reason(IOException e) {
-        if (e instanceof HttpTimeoutException) {
+        if (e instanceof SocketTimeoutException) {
             return "does not answer in time";
         }
-        if (e instanceof ConnectException) {
+        if (e instanceof ConnectException || e instanceof UnknownHostException) {
             return "cannot be reached";
         }
         String text = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();

@@ -3,7 +3,6 @@ package io.flowcut.activities.models.hub;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ public record HubOptions(
         String offline,
         Duration answerWait,
         Duration dataWait,
-        ProxySelector proxies) {
+        EnvironmentProxies proxies) {
     private static final Set<String> TRUE = Set.of("1", "on", "yes", "true");
     private static final String SECONDS = "10";
     /** Whoever sets more means "for ever", and Java's clock cannot count all that can be written. */
@@ -50,7 +49,7 @@ public record HubOptions(
                 variables.offline(),
                 variables.seconds("HF_HUB_ETAG_TIMEOUT"),
                 variables.seconds("HF_HUB_DOWNLOAD_TIMEOUT"),
-                EnvironmentProxies.of(environment));
+                new EnvironmentProxies(environment));
     }
 
     /** A variable that is empty counts as one that is not set. */

@@ -55,11 +55,12 @@ public final class HuggingFaceHub {
         if (known.equals(Optional.of(revision)) && cache.knows(revision, request.withCard())) {
             return request.cached(revision, "");
         }
+        boolean whole = known.isPresent() && cache.knows(known.get(), files);
         Listing listing;
         try {
-            listing = hub.list(model, revision);
+            listing = hub.list(model, revision, !whole);
         } catch (IOException e) {
-            return withoutNetwork(request, known, e);
+            return withoutNetwork(request, known, whole, e);
         }
         return online(request, listing, progress);
     }
@@ -97,11 +98,11 @@ public final class HuggingFaceHub {
                                 + options.offline() + " allows no download"));
     }
 
-    private Snapshot withoutNetwork(Request request, Optional<String> known, IOException trouble) {
+    private Snapshot withoutNetwork(Request request, Optional<String> known, boolean whole, IOException trouble) {
         String cause = options.endpoint() + " " + HubFailure.reason(trouble);
-        if (known.isPresent() && request.cache().knows(known.get(), request.files())) {
+        if (whole) {
             log.warn("model {}: {}; what the cache has of {} is used", request.model(), cause, request.revision());
-            return request.cached(known.get(), "");
+            return request.cached(known.orElseThrow(), "");
         }
         throw HubFailure.network(
                 request.model(),

@@ -23,17 +23,19 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Named arrays in a safetensors file, which Python reads as well: the length of the header in 8 bytes, the header as JSON
- * with type, shape and place of each array, then the numbers, little endian. Only 32 bit floats are written and read.
+ * with type, shape and place of each array, then the numbers, little endian. Floats of 32 bits are written; those of 16 bits (F16, BF16) are read as well.
  */
 public final class WeightsFile {
     private static final int ALIGNMENT = 8;
     /** A header of more than this is none. */
     private static final long LONGEST_HEADER = 100_000_000;
 
-    private static final String TYPE = "F32";
+    /** Bytes of a number, by the types that are read. */
+    private static final Map<String, Integer> FLOATS = Map.of("F32", 4, "F16", 2, "BF16", 2);
 
     private WeightsFile() {}
 
@@ -59,6 +61,12 @@ public final class WeightsFile {
                 if (place == null) {
                     throw FlowCutException.badInput(file.toString(), "the weights " + name + " are missing");
                 }
+                if (!FLOATS.containsKey(place.type())) {
+                    throw FlowCutException.badInput(
+                            file.toString(),
+                            "the weights " + name + " have the type " + place.type()
+                                    + "; F32, F16 and BF16 can be read");
+                }
                 long[] shape = array.getShape().getShape();
                 if (!Arrays.equals(shape, place.shape())) {
                     throw FlowCutException.badInput(
@@ -83,32 +91,70 @@ public final class WeightsFile {
      * @throws FlowCutException of type Storage when the file cannot be written
      */
     public static void write(Path file, Map<String, Tensor> arrays) {
+        Map<String, Part> parts = new LinkedHashMap<>();
+        arrays.forEach((name, array) -> parts.put(
+                name,
+                new Part(
+                        "F32",
+                        array.shape(),
+                        (long) Float.BYTES * array.values().length,
+                        () -> bytes(array.values()))));
+        writeParts(file, parts);
+    }
+
+    /**
+     * Writes the arrays of several files into one, each as it is. One after the other is in memory.
+     *
+     * @throws FlowCutException of type BadInput when a shard is no safetensors file, Storage when the file cannot be written
+     */
+    public static void join(List<Path> shards, Path file) {
+        Map<String, Part> parts = new LinkedHashMap<>();
+        for (Path shard : shards) {
+            try (FileChannel in = open(shard)) {
+                places(shard, in)
+                        .forEach((name, place) -> parts.put(
+                                name,
+                                new Part(place.type(), place.shape(), place.length(), () -> content(shard, place))));
+            } catch (IOException e) {
+                throw unreadable(shard, e);
+            }
+        }
+        writeParts(file, parts);
+    }
+
+    private static byte[] content(Path shard, Place place) {
+        try (FileChannel in = open(shard)) {
+            return bytes(in, place.from(), place.length()).array();
+        } catch (IOException e) {
+            throw unreadable(shard, e);
+        }
+    }
+
+    /** An array to be written, of so many bytes. */
+    private record Part(String type, long[] shape, long length, Supplier<byte[]> content) {}
+
+    private static void writeParts(Path file, Map<String, Part> parts) {
         ObjectNode header = Json.COMPACT.createObjectNode();
         long at = 0;
-        for (Map.Entry<String, Tensor> entry : arrays.entrySet()) {
-            ObjectNode node = header.putObject(entry.getKey());
-            node.put("dtype", TYPE);
+        for (Map.Entry<String, Part> entry : parts.entrySet()) {
+            Part part = entry.getValue();
+            ObjectNode node = header.putObject(entry.getKey()).put("dtype", part.type());
             ArrayNode shape = node.putArray("shape");
-            for (long length : entry.getValue().shape()) {
-                shape.add(length);
-            }
-            long end = at + (long) Float.BYTES * entry.getValue().values().length;
-            node.putArray("data_offsets").add(at).add(end);
-            at = end;
+            Arrays.stream(part.shape()).forEach(shape::add);
+            node.putArray("data_offsets").add(at).add(at + part.length());
+            at += part.length();
         }
-        try {
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
             byte[] text = Json.COMPACT.writeValueAsBytes(header);
             int padded = (text.length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
-                out.write(ByteBuffer.allocate(Long.BYTES)
-                        .order(ByteOrder.LITTLE_ENDIAN)
-                        .putLong(padded)
-                        .array());
-                out.write(text);
-                out.write(" ".repeat(padded - text.length).getBytes(StandardCharsets.US_ASCII));
-                for (Tensor tensor : arrays.values()) {
-                    out.write(bytes(tensor.values()));
-                }
+            out.write(ByteBuffer.allocate(Long.BYTES)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .putLong(padded)
+                    .array());
+            out.write(text);
+            out.write(" ".repeat(padded - text.length).getBytes(StandardCharsets.US_ASCII));
+            for (Part part : parts.values()) {
+                out.write(part.content().get());
             }
         } catch (IOException e) {
             throw FlowCutException.storage(file.toString(), "cannot be written", e);
@@ -122,7 +168,7 @@ public final class WeightsFile {
     }
 
     /**
-     * Reads all arrays of 32 bit floats; others, such as counters, are left out.
+     * Reads all arrays of floats; others, such as counters, are left out.
      *
      * @throws FlowCutException of type BadInput when the file is missing or no safetensors file
      */
@@ -130,9 +176,12 @@ public final class WeightsFile {
         try (FileChannel in = open(file)) {
             Map<String, Tensor> arrays = new LinkedHashMap<>();
             for (Map.Entry<String, Place> place : places(file, in).entrySet()) {
-                arrays.put(
-                        place.getKey(),
-                        new Tensor(place.getValue().shape(), place.getValue().read(in)));
+                if (FLOATS.containsKey(place.getValue().type())) {
+                    arrays.put(
+                            place.getKey(),
+                            new Tensor(
+                                    place.getValue().shape(), place.getValue().read(in)));
+                }
             }
             return arrays;
         } catch (IOException | UncheckedIOException e) {
@@ -151,17 +200,41 @@ public final class WeightsFile {
         return new FlowCutException(ErrorType.BAD_INPUT, file + ": not a safetensors file", e);
     }
 
-    /** Where an array of 32 bit floats lies in the file. */
-    private record Place(long[] shape, long from, int length) {
+    /** Where an array lies in the file. */
+    private record Place(String type, long[] shape, long from, int length) {
+        /** Of floats. */
         float[] read(FileChannel in) {
-            float[] values = new float[length / Float.BYTES];
+            ByteBuffer bytes;
             try {
-                WeightsFile.bytes(in, from, length).asFloatBuffer().get(values);
+                bytes = WeightsFile.bytes(in, from, length);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+            if (type.equals("F32")) {
+                float[] values = new float[length / Float.BYTES];
+                bytes.asFloatBuffer().get(values);
+                return values;
+            }
+            // BF16 is the upper half of a float.
+            boolean upperHalf = type.equals("BF16");
+            float[] values = new float[length / Short.BYTES];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = upperHalf ? Float.intBitsToFloat(bytes.getShort() << 16) : half(bytes.getShort());
+            }
             return values;
         }
+    }
+
+    /** The exact value of an F16; JavaCPP's conversion makes powers of two slightly larger. */
+    private static float half(short bits) {
+        int exponent = (bits >> 10) & 0x1f;
+        int fraction = bits & 0x3ff;
+        float size = switch (exponent) {
+            case 0 -> Math.scalb((float) fraction, -24);
+            case 0x1f -> fraction == 0 ? Float.POSITIVE_INFINITY : Float.NaN;
+            default -> Math.scalb((float) (0x400 + fraction), exponent - 25);
+        };
+        return bits < 0 ? -size : size;
     }
 
     private static ByteBuffer bytes(FileChannel in, long from, int count) throws IOException {
@@ -184,7 +257,7 @@ public final class WeightsFile {
         long begin = Long.BYTES + length;
         Map<String, Place> places = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> entry : header.properties()) {
-            if (entry.getValue().path("dtype").asText().equals(TYPE)) {
+            if (!entry.getKey().equals("__metadata__")) {
                 places.put(entry.getKey(), place(file, entry, begin, in.size()));
             }
         }
@@ -201,14 +274,15 @@ public final class WeightsFile {
         }
         long from = node.path("data_offsets").path(0).asLong(-1);
         long to = node.path("data_offsets").path(1).asLong(-1);
+        String type = node.path("dtype").asText();
         if (from < 0
                 || to < from
                 || to > end - begin
                 || to - from > Integer.MAX_VALUE
-                || size != (to - from) / Float.BYTES) {
+                || (FLOATS.containsKey(type) && size * FLOATS.get(type) != to - from)) {
             throw FlowCutException.badInput(
                     file.toString(), "the array " + entry.getKey() + " is cut off or misplaced");
         }
-        return new Place(shape, begin + from, (int) (to - from));
+        return new Place(type, shape, begin + from, (int) (to - from));
     }
 }

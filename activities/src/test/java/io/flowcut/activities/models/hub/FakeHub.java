@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /** Answers like the hub for one model, whose large files lie in a store at another port; can be made to misbehave. */
@@ -101,6 +102,18 @@ final class FakeHub implements AutoCloseable {
 
     void status(String what, int status) {
         on(what, exchange -> exchange.sendResponseHeaders(status, -1));
+    }
+
+    /** Answers that the hub is busy, with a header, so many times. */
+    void busy(String what, int status, String header, String value, int times) {
+        AtomicInteger left = new AtomicInteger(times);
+        on(what, exchange -> {
+            if (left.decrementAndGet() == 0) {
+                restore(what);
+            }
+            exchange.getResponseHeaders().set(header, value);
+            exchange.sendResponseHeaders(status, -1);
+        });
     }
 
     private void answer(HttpExchange exchange) throws IOException {

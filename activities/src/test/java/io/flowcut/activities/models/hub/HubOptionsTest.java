@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
@@ -78,8 +79,19 @@ class HubOptionsTest {
         for (String near : new String[] {"https://localhost/x", "https://a.near.invalid/x", "http://far.invalid"}) {
             assertThat(options.proxies().select(URI.create(near))).containsExactly(Proxy.NO_PROXY);
         }
-        assertThatThrownBy(() -> HubOptions.of(map("HTTPS_PROXY", "socks5://me:secret@proxy.invalid")))
-                .hasMessageStartingWith("HTTPS_PROXY: ")
+        assertThatThrownBy(() -> HubOptions.of(map("ALL_PROXY", "ftp://me:secret@proxy.invalid"))
+                        .proxies()
+                        .select(URI.create("https://far.invalid")))
+                .hasMessageStartingWith("ALL_PROXY: ")
                 .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void allProxyMayNameASocksProxy() {
+        assertThat(HubOptions.of(map("all_proxy", "socks5h://proxy.invalid:1080"))
+                        .proxies()
+                        .select(URI.create("https://far.invalid")))
+                .containsExactly(
+                        new Proxy(Proxy.Type.SOCKS, InetSocketAddress.createUnresolved("proxy.invalid", 1080)));
     }
 }

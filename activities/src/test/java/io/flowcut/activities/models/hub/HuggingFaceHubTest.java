@@ -8,9 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -230,7 +238,7 @@ class HuggingFaceHubTest {
 
     @Test
     void withoutNetworkWhatIsWholeIsUsed() {
-        server.status("GET main", 503);
+        server.busy("GET main", 503, "Retry-After", "0", 100);
         assertFails("main", ErrorType.STORAGE, server.endpoint(), "status 503", "has not all of revision main");
         server.restore("GET main");
         fetch("main");
@@ -274,6 +282,81 @@ class HuggingFaceHubTest {
         environment.put("HF_TOKEN", "");
         new HuggingFaceHub(HubOptions.of(environment)).fetch(MODEL, "main", List.of("config.json"), Progress.NONE);
         assertThat(server.requests).allMatch(request -> request.contains(" http://hub.invalid/"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET main, Retry-After, 1",
+        "HEAD config.json, RateLimit, '\"resolvers\";r=0;t=0'",
+        "GET model.safetensors, Retry-After, 1"
+    })
+    void aRateLimitIsWaitedOut(String request, String header, String value) {
+        server.busy(request, 429, header, value, 1);
+        long start = System.nanoTime();
+
+        assertThat(fetch("main").file(WEIGHTS)).hasBinaryContent(weights);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Retry-After, 7200, 7200",
+        "RateLimit, '\"api\";r=0;t=7199', 7200",
+        "Retry-After, 'Fri, 01 Jan 2100 00:00:00 GMT', ''"
+    })
+    void aWaitOfHoursIsReportedInstead(String header, String value, String seconds) {
+        server.busy("GET main", 429, header, value, 1);
+
+        assertFails("main", ErrorType.STORAGE, "status 429 and asks to wait " + seconds);
+    }
+
+    @Test
+    void aRateLimitThatDoesNotEndIsGivenUpAndOneThatTheCacheAnswersIsNotWaitedFor() {
+        server.busy("GET " + WEIGHTS, 429, "Retry-After", "0", 6);
+        assertFails("main", ErrorType.STORAGE, "status 429");
+        fetch("main");
+
+        server.busy("GET main", 429, "Retry-After", "600", 1);
+        assertThat(fetch("main").file(WEIGHTS)).hasBinaryContent(weights);
+    }
+
+    @Test
+    void offlineNoProxyMatters() {
+        fetch("main");
+        environment.putAll(Map.of("ALL_PROXY", "socks4://me:secret@proxy.invalid", "HF_HUB_OFFLINE", "1"));
+
+        assertThat(fetch("main").file(WEIGHTS)).hasBinaryContent(weights);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http, GET http://hub.invalid/", "https, CONNECT hub.invalid:443"})
+    void aProxyGetsItsPasswordWithTheFirstRequest(String scheme, String request) throws IOException {
+        try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<List<String>> received = CompletableFuture.supplyAsync(() -> refuseOneRequest(proxy));
+            environment.put("HF_ENDPOINT", scheme + "://hub.invalid");
+            environment.put(scheme + "_proxy", "http://me:p%40ss@127.0.0.1:" + proxy.getLocalPort());
+
+            assertThatThrownBy(() -> fetch("main"))
+                    .hasMessageContaining("proxy")
+                    .hasMessageNotContainingAny("p@ss", "p%40ss");
+            assertThat(received.join().get(0)).startsWith(request);
+            assertThat(received.join()).contains("Proxy-Authorization: Basic bWU6cEBzcw==");
+        }
+    }
+
+    private static List<String> refuseOneRequest(ServerSocket proxy) {
+        try (Socket client = proxy.accept()) {
+            List<String> head = new BufferedReader(
+                            new InputStreamReader(client.getInputStream(), StandardCharsets.US_ASCII))
+                    .lines()
+                    .takeWhile(line -> !line.isEmpty())
+                    .toList();
+            client.getOutputStream()
+                    .write("HTTP/1.1 407 No\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            return head;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test

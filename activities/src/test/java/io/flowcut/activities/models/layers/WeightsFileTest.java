@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +50,32 @@ class WeightsFileTest {
         assertRefused(file, "not a safetensors file");
         Files.write(file, new byte[3]);
         assertRefused(file, "not a safetensors file");
+    }
+
+    /** A file with one array of two numbers of 16 bits. */
+    private Path shard(String name, String type, int first, int second) throws IOException {
+        byte[] header = ("{\"__metadata__\":{\"format\":\"pt\"},\"" + name + "\":{\"dtype\":\"" + type
+                        + "\",\"shape\":[2],\"data_offsets\":[0,4]}}")
+                .getBytes(StandardCharsets.UTF_8);
+        ByteBuffer content = ByteBuffer.allocate(Long.BYTES + header.length + 4).order(ByteOrder.LITTLE_ENDIAN);
+        content.putLong(header.length).put(header).putShort((short) first).putShort((short) second);
+        return Files.write(folder.resolve(name + ".safetensors"), content.array());
+    }
+
+    @Test
+    void joinsShardsAndReadsFloatsOfSixteenBits() throws IOException {
+        Path file = folder.resolve("joined.safetensors");
+        WeightsFile.join(
+                List.of(
+                        shard("half", "F16", 0x3c00, 0x8001),
+                        shard("count", "I16", 1, 2),
+                        shard("brain", "BF16", 0x3fc0, 0xc2f7)),
+                file);
+
+        Map<String, Tensor> read = WeightsFile.read(file);
+        assertThat(read).containsOnlyKeys("half", "brain");
+        assertThat(read.get("half").values()).containsExactly(1f, -0x1p-24f);
+        assertThat(read.get("brain").values()).containsExactly(1.5f, -123.5f);
     }
 
     private static void assertRefused(Path file, String cause) {

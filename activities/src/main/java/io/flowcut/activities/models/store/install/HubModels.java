@@ -1,13 +1,16 @@
 package io.flowcut.activities.models.store.install;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.models.hub.Snapshot;
+import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +18,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** Models of the Hugging Face hub whose networks FlowCut computes by itself, as model folders. */
 public final class HubModels {
     private static final String WEIGHTS = "model.safetensors";
+    /** In place of {@link #WEIGHTS}: says which of several files holds each array. */
+    private static final String INDEX = WEIGHTS + ".index.json";
+
     /** Says how pictures are normalised. */
     private static final String PICTURES = "preprocessor_config.json";
 
@@ -49,9 +57,8 @@ public final class HubModels {
         Path config = folder.resolve(TransformersConfig.FILE);
         Files.copy(about.file(TransformersConfig.FILE), config);
         TransformersConfig network = TransformersConfig.of(config);
-        Snapshot weights = source.fetch(model, about.commit(), List.of(WEIGHTS), progress);
         Path file = folder.resolve(WEIGHTS);
-        Files.copy(weights.file(WEIGHTS), file);
+        fetchWeights(source, about, file);
         return new ModelCard(
                 model.substring(model.indexOf('/') + 1),
                 network.kind(),
@@ -71,6 +78,31 @@ public final class HubModels {
                 0,
                 network.kind() == ModelCard.Kind.FEATURES,
                 List.of());
+    }
+
+    /** Shards become one file, since a model's card names one file and its digest. */
+    private void fetchWeights(HuggingFaceHub source, Snapshot about, Path file) throws IOException {
+        Snapshot whole = source.fetch(about.model(), about.commit(), List.of(WEIGHTS), progress);
+        Path index = whole.files().isEmpty()
+                ? source.fetch(about.model(), about.commit(), List.of(INDEX), progress)
+                        .files()
+                        .get(INDEX)
+                : null;
+        if (index == null) {
+            Files.copy(whole.file(WEIGHTS), file);
+            return;
+        }
+        Set<String> names = new TreeSet<>();
+        try {
+            Json.COMPACT.readTree(index.toFile()).path("weight_map").forEach(shard -> names.add(shard.asText()));
+        } catch (JsonProcessingException e) {
+            throw FlowCutException.badInput(index.toString(), "not JSON: " + e.getOriginalMessage());
+        }
+        if (names.isEmpty()) {
+            throw FlowCutException.badInput(index.toString(), "its weight_map names no file");
+        }
+        Snapshot shards = source.fetch(about.model(), about.commit(), List.copyOf(names), progress);
+        WeightsFile.join(names.stream().map(shards::file).toList(), file);
     }
 
     private static ModelCard.Input input(Optional<Path> file, int patch) throws IOException {
