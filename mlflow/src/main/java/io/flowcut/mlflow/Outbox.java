@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -31,11 +32,18 @@ public final class Outbox {
     public record Entry(TrackingEvent event, long end) {}
 
     private final Path folder;
+    private final Function<String, Path> artifacts;
     private final ObjectMapper json = new ObjectMapper().registerModule(new Jdk8Module());
 
-    /** Opens the folder; it is made at the first append. */
+    /** Opens a folder that lies two below the output folder with its artifacts; it is made at the first append. */
     public Outbox(Path folder) {
+        this(folder, path -> folder.resolve("../..").resolve(path).normalize());
+    }
+
+    /** @param artifacts finds an artifact that is not where it was, by its path in the run; the file need not exist */
+    public Outbox(Path folder, Function<String, Path> artifacts) {
         this.folder = folder;
+        this.artifacts = artifacts;
     }
 
     /** Appends an event and forces it to disk. */
@@ -98,15 +106,10 @@ public final class Outbox {
         markSent(runKey, entry.end());
     }
 
-    /**
-     * The file of an artifact.
-     *
-     * @return where it was, or where it is since its output folder was moved: the outbox lies two folders below that
-     */
+    /** The file of an artifact: where it was, or where its output folder is now. */
     Path file(ArtifactLogged artifact) {
         Path file = Path.of(artifact.file());
-        Path moved = folder.resolve("../..").resolve(artifact.artifactPath()).normalize();
-        return Files.notExists(file) && Files.exists(moved) ? moved : file;
+        return Files.exists(file) ? file : artifacts.apply(artifact.artifactPath());
     }
 
     private List<Entry> entries(String runKey, long from) {

@@ -129,13 +129,13 @@ final class Push {
     }
 
     private boolean uploaded(MlflowServer.Run run, ArtifactLogged artifact) {
-        Path file = outbox.file(artifact);
-        if (Files.notExists(file)) {
-            note(file + ": is missing");
+        if (unanswered == UNANSWERED) {
+            note(artifact.file() + ": waits, for the artifacts before it got no answer");
             return false;
         }
-        if (unanswered == UNANSWERED) {
-            note(file + ": waits, for the artifacts before it got no answer");
+        Path file = outbox.file(artifact);
+        if (Files.notExists(file)) {
+            note(artifact.file() + ": is missing");
             return false;
         }
         try {

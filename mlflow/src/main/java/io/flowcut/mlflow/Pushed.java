@@ -1,8 +1,10 @@
 package io.flowcut.mlflow;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What came out of a push.
@@ -18,6 +20,16 @@ public record Pushed(Map<String, String> pages, int events, List<String> trouble
     public Pushed {
         pages = Map.copyOf(pages);
         troubles = List.copyOf(troubles);
+    }
+
+    /** What came out of this push and another one together. */
+    public Pushed plus(Pushed other) {
+        Map<String, String> all = new HashMap<>(pages);
+        all.putAll(other.pages);
+        return new Pushed(
+                all,
+                events + other.events,
+                Stream.concat(troubles.stream(), other.troubles.stream()).toList());
     }
 
     /** What was not sent and why, in one line; empty when the server has everything. */

@@ -73,9 +73,9 @@ public sealed interface TrackingEvent {
     }
 
     /**
-     * A local file to upload.
+     * A file to upload.
      *
-     * @param file absolute path; read when the event is sent
+     * @param file absolute path, or URI in an output folder; read when the event is sent
      * @param artifactPath path in the run's artifacts, with forward slashes
      */
     record ArtifactLogged(String file, String artifactPath) implements TrackingEvent {}

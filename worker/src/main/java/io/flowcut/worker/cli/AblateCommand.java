@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.dataset.benchmark.FrameFiles;
 import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.service.EmbeddedService;
@@ -105,7 +106,7 @@ final class AblateCommand extends BaseCommand {
                     EmbeddedService::new,
                     output,
                     labelled -> {
-                        program().reporter().track(labelled);
+                        program().reporter().track(labelled, StorageConfig.DEFAULT);
                         rows.add(row(name, folder.resolve(OutputNames.MASKS), masks, labelled.summary()));
                         return ExitCode.DONE;
                     });

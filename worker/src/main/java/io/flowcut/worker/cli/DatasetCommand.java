@@ -1,11 +1,12 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.AssemblyJob;
+import io.flowcut.worker.run.JobOutput;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,8 +46,8 @@ final class DatasetCommand extends BaseCommand {
                 names = {"-o", "--out"},
                 required = true,
                 paramLabel = "DIR",
-                description = "Folder for the dataset.")
-        private Path out;
+                description = "Folder for the dataset, or s3://bucket/prefix.")
+        private String out;
 
         @Option(
                 names = "--name",
@@ -67,10 +68,8 @@ final class DatasetCommand extends BaseCommand {
         public Integer call() {
             Instant started = Instant.now();
             FlowCutConfig settings = config.load(environment());
-            Path folder = out.toAbsolutePath().normalize();
-            String folderName = folder.getFileName() == null
-                    ? "dataset"
-                    : folder.getFileName().toString();
+            Location folder = Location.of(JobOutput.of(out).uri());
+            String folderName = folder.name().isEmpty() ? "dataset" : folder.name();
             AssemblyJob job = new AssemblyJob(labels, name == null ? folderName : name);
             return run(job, settings, folder.toString(), temporal.services(environment()), output, result -> {
                 print(folder, result);
@@ -82,7 +81,7 @@ final class DatasetCommand extends BaseCommand {
             });
         }
 
-        private void print(Path folder, AssemblyResult result) {
+        private void print(Location folder, AssemblyResult result) {
             PrintWriter text = terminal().out();
             if (!output.quiet) {
                 line(text, "train", result.train());

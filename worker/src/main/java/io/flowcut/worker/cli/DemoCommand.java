@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.report.RunSummary;
@@ -86,7 +87,7 @@ final class DemoCommand extends BaseCommand {
         if (output.json) {
             terminal().json(result(finished, score));
         }
-        program().reporter().track(finished);
+        program().reporter().track(finished, StorageConfig.DEFAULT);
         return LabelReporter.exitCode(finished.summary());
     }
 

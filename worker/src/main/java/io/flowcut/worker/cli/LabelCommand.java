@@ -64,7 +64,7 @@ class LabelCommand extends BaseCommand {
                 out,
                 temporal.services(environment()),
                 output,
-                labelled -> program().reporter().report(labelled, output));
+                labelled -> program().reporter().report(labelled, loaded.storage(), output));
     }
 
     /** The last name of an output folder or prefix. */

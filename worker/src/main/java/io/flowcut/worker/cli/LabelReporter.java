@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.tracking.RunTracking;
@@ -21,14 +22,14 @@ final class LabelReporter {
     }
 
     /** Tells MLflow. What goes wrong is said, and does not fail the run. */
-    void track(LabelJob.Labelled labelled) {
-        tracking.record(labelled.local(), labelled.summary()).ifPresent(trouble -> {
+    void track(LabelJob.Labelled labelled, StorageConfig storage) {
+        tracking.record(labelled.folder(), storage, labelled.summary()).ifPresent(trouble -> {
             terminal.err().println("flowcut: " + trouble);
         });
     }
 
     /** Says what came out of a run, in words or as JSON, and tells MLflow of it; returns the exit code. */
-    int report(LabelJob.Labelled finished, OutputOptions output) {
+    int report(LabelJob.Labelled finished, StorageConfig storage, OutputOptions output) {
         if (!output.quiet) {
             print(finished.summary(), finished.report());
         }
@@ -36,7 +37,7 @@ final class LabelReporter {
             terminal.json(result(finished.summary(), finished.report()));
         }
         // Last, for a server may take its time.
-        track(finished);
+        track(finished, storage);
         return exitCode(finished.summary());
     }
 

@@ -57,7 +57,7 @@ final class ResultCommand extends BaseCommand {
             Optional<LabelJob.Labelled> finished =
                     new ResultJob(service, loaded).finish(job, Optional.ofNullable(out), display, stop);
             return finished.isPresent()
-                    ? new LabelReporter(terminal(), tracking).report(finished.get(), output)
+                    ? new LabelReporter(terminal(), tracking).report(finished.get(), loaded.storage(), output)
                     : stop.exitCode().orElseThrow();
         } finally {
             tracking.stop();

@@ -1,11 +1,12 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.storage.Location;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "tracking", description = "Experiment tracking with MLflow.", subcommands = TrackingCommand.Push.class)
@@ -16,17 +17,24 @@ final class TrackingCommand extends BaseCommand {
             description = {
                 "Send the tracked runs of an output folder to the MLflow server that MLFLOW_TRACKING_URI names.",
                 "",
-                "Runs are kept in OUT/.flowcut/tracking until a server has them; pushing twice is harmless."
+                "Runs are kept in OUT/.flowcut/tracking until a server has them; pushing twice is harmless. Any machine that can read the folder can push it."
             })
     static final class Push extends BaseCommand {
-        @Parameters(paramLabel = "OUT", description = "Output folder of flowcut label or demo.")
-        private Path out;
+        @Parameters(
+                paramLabel = "OUT",
+                description = "Output folder of a labelling, an assembly or a training, or s3://bucket/prefix.")
+        private String out;
+
+        @Mixin
+        private ConfigOptions config;
 
         @Override
         public Integer call() {
             Pushed pushed;
             try {
-                pushed = program().tracking().push(out);
+                pushed = program()
+                        .tracking()
+                        .push(Location.of(out), config.load(environment()).storage());
             } catch (TrackingException e) {
                 throw new FlowCutException(ErrorType.TRACKING, String.valueOf(e.getMessage()), e);
             }

@@ -1,12 +1,12 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.TrainingJob;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingResult;
 import java.io.PrintWriter;
-import java.net.URI;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -49,8 +49,8 @@ final class TrainCommand extends BaseCommand {
             names = {"-o", "--out"},
             required = true,
             paramLabel = "DIR",
-            description = "Folder for the model.")
-    private Path out;
+            description = "Folder for the model, or s3://bucket/prefix.")
+    private String out;
 
     @Option(names = "--name", paramLabel = "NAME", description = "Name of the training; default: that of the folder.")
     private String name;
@@ -74,9 +74,8 @@ final class TrainCommand extends BaseCommand {
     @Override
     public Integer call() {
         FlowCutConfig settings = config.load(environment());
-        Path folder = out.toAbsolutePath().normalize();
-        String folderName =
-                folder.getFileName() == null ? "training" : folder.getFileName().toString();
+        Location folder = Location.of(JobOutput.of(out).uri());
+        String folderName = folder.name().isEmpty() ? "training" : folder.name();
         TrainingJob job = new TrainingJob(
                 data, name == null ? folderName : name, Optional.of(register).filter(model -> !model.isBlank()));
         return run(job, settings, folder.toString(), temporal.services(environment()), output, this::print);
@@ -88,7 +87,7 @@ final class TrainCommand extends BaseCommand {
             result.rounds().forEach(round -> text.println(line(round)));
             result.warnings().forEach(warning -> text.println("warning: " + warning));
             result.runUrl().ifPresent(url -> text.println("MLflow: " + url));
-            text.println("model: " + Path.of(URI.create(result.modelUri())));
+            text.println("model: " + Location.of(result.modelUri()));
         }
         if (output.json) {
             Map<String, Object> json = new LinkedHashMap<>();

@@ -81,7 +81,9 @@ final class RequestActivitiesImpl implements RequestActivities {
             LabelJob.Labelled published = labels.publish(staged);
             RunSummary summary = published.summary();
             List<String> warnings = new ArrayList<>(summary.warnings());
-            new RunTracking(environment).record(published.local(), summary).ifPresent(warnings::add);
+            new RunTracking(environment)
+                    .record(published.folder(), labels.config().storage(), summary)
+                    .ifPresent(warnings::add);
             Location folder = Location.of(staged.opened().output());
             return new LabelResult(
                     summary.state(),

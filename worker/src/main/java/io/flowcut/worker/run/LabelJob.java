@@ -27,7 +27,6 @@ import io.flowcut.workflows.video.VideoSource;
 import io.temporal.client.WorkflowClient;
 import io.temporal.common.Priority;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -53,9 +52,9 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
      *
      * @param summary with the first video alone
      * @param report where the page is
-     * @param local folder on this machine with run.json and report.html
+     * @param folder the output folder
      */
-    public record Labelled(RunSummary summary, String report, Path local) {}
+    public record Labelled(RunSummary summary, String report, Location folder) {}
 
     @Override
     public Job.Submission<DatasetResult> submission(Job.Opened job, Steps steps) {
@@ -208,6 +207,6 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         new StoredLabels(storage).record(folder, staging, result);
         staging.write(OutputNames.SUMMARY, summaries.json(summary));
         // Videos are read from the store, which will be closed.
-        return new Labelled(summary.listing(1), folder.name(OutputNames.REPORT), folder.local());
+        return new Labelled(summary.listing(1), folder.name(OutputNames.REPORT), Location.of(folder.uri()));
     }
 }

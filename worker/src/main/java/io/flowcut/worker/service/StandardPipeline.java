@@ -167,7 +167,7 @@ public class StandardPipeline implements Pipeline {
         DatasetReader datasets = new DatasetReader(LabelFiles.of(storage.files()));
         return List.of(
                 new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD),
-                new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store)));
+                new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));
     }
 
     private static Function<VideoInfo, FrameSource> videos(Storage storage) {

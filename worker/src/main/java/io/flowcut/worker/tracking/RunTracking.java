@@ -2,14 +2,18 @@ package io.flowcut.worker.tracking;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.storage.AnyFiles;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.TrackedFiles;
 import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.activities.training.tracking.OutputOutbox;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
-import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
@@ -19,13 +23,16 @@ import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.assembly.AssemblyResult;
+import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Iterator;
@@ -40,7 +47,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells MLflow of labelling runs and of training datasets. What is finished goes through an outbox in the output folder. It
+ * Tells MLflow of labelling runs and of training datasets. What is finished goes through an outbox in the output folder, on a disk or in S3. It
  * is sent at once when MLFLOW_TRACKING_URI is set; {@code flowcut tracking push} sends it later. A tracking server that is
  * down never fails a run.
  */
@@ -113,23 +120,19 @@ public final class RunTracking {
         });
     }
 
-    /** The outbox of the runs into one output folder. */
-    public static Outbox outbox(Path out) {
-        return new Outbox(out.resolve(OutputNames.TRACKING));
-    }
-
     /**
      * Records a finished labelling run, and sends it where a server is named.
      *
      * @param out output folder of the run
+     * @param storage how S3 is reached
      * @return what went wrong, in one line; the events stay in the outbox then
      */
-    public Optional<String> record(Path out, RunSummary summary) {
+    public Optional<String> record(Location out, StorageConfig storage, RunSummary summary) {
         long start = Instant.parse(summary.startedAt()).toEpochMilli();
         long end = start + Math.round(summary.seconds() * 1000);
         List<String> files = List.of(OutputNames.PREVIEW, OutputNames.REPORT, OutputNames.SUMMARY);
         Run run = new Run("label", summary.name(), start, end, tags(summary), metrics(summary), files);
-        return record(out, run, summary.config(), folder -> videos(summary));
+        return record(out, storage, run, summary.config(), stored -> videos(summary));
     }
 
     /**
@@ -139,7 +142,7 @@ public final class RunTracking {
      * @return what went wrong, in one line; the events stay in the outbox then
      */
     public Optional<String> record(
-            Path out, String name, AssemblyResult result, FlowCutConfig config, Instant started) {
+            Location out, String name, AssemblyResult result, FlowCutConfig config, Instant started) {
         long end = Instant.now().toEpochMilli();
         Map<String, String> tags = Map.of("flowcut.dataset", name, "flowcut.datasetDigest", result.digest());
         Map<String, Double> metrics = new LinkedHashMap<>();
@@ -148,7 +151,8 @@ public final class RunTracking {
         List<String> files = List.of("dataset.json", "statistics.json", "README.md");
         Run run = new Run("assemble", name, started.toEpochMilli(), end, tags, metrics, files);
         Map<String, Object> settings = new ConfigSchema().sections(config).getOrDefault("assembly", Map.of());
-        return record(out, run, Map.of("assembly", settings), folder -> dataset(folder, name, result));
+        return record(
+                out, config.storage(), run, Map.of("assembly", settings), stored -> dataset(stored, out, name, result));
     }
 
     /**
@@ -166,10 +170,13 @@ public final class RunTracking {
             Map<String, Double> metrics,
             List<String> files) {}
 
-    /** @param dataset describes what the run read or made, given the output folder */
+    /** @param dataset describes what the run read or made, given access to its files */
     private Optional<String> record(
-            Path out, Run run, Map<String, Map<String, Object>> config, Function<Path, DatasetLogged> dataset) {
-        Path folder = out.toAbsolutePath().normalize();
+            Location out,
+            StorageConfig storage,
+            Run run,
+            Map<String, Map<String, Object>> config,
+            Function<FileSystem, DatasetLogged> dataset) {
         String key = live.map(LiveRun::key)
                 .orElseGet(() -> run.kind() + "-" + run.name().replaceAll("[^A-Za-z0-9._-]", "_") + "-" + run.start());
         live = Optional.empty();
@@ -180,35 +187,50 @@ public final class RunTracking {
         Map<String, String> params = new LinkedHashMap<>();
         config.forEach((section, keys) ->
                 keys.forEach((name, value) -> params.put(section + "." + name, String.valueOf(value))));
-        try {
-            Outbox outbox = outbox(out);
+        try (AnyFiles files = new AnyFiles(storage.options(""));
+                OutputOutbox outbox = new OutputOutbox(files, Location.of(out.uri()))) {
             outbox.append(
                     key,
                     new RunStarted(tracking.experiment(), run.kind() + " " + run.name(), run.start(), params, tags));
-            outbox.append(key, dataset.apply(folder));
+            outbox.append(key, dataset.apply(files));
             outbox.append(key, points(run.metrics(), run.end(), (run.end() - run.start()) / 1000 + 1));
-            for (String file : run.files()) {
-                outbox.append(key, new ArtifactLogged(folder.resolve(file).toString(), file));
-            }
+            run.files().forEach(file -> outbox.appendFile(key, file));
             outbox.append(key, new RunEnded(Status.FINISHED, run.end()));
-            return (tracking.hasServer() ? push(out).trouble() : Optional.<String>empty())
-                    .map(trouble -> later(out, trouble));
+            outbox.save();
+            return (tracking.hasServer() ? outbox.push(tracking, () -> {}).trouble() : Optional.<String>empty())
+                    .map(trouble -> OutputOutbox.later(trouble, out));
         } catch (TrackingException e) {
-            return Optional.of(later(out, String.valueOf(e.getMessage())));
+            return Optional.of(OutputOutbox.later(String.valueOf(e.getMessage()), out));
+        } catch (FlowCutException e) {
+            return Optional.of("tracking: the run may be missing in MLflow: " + e.getMessage());
         }
-    }
-
-    private static String later(Path out, String trouble) {
-        return "tracking: " + trouble + "; flowcut tracking push " + out + " sends it later";
     }
 
     /**
      * Sends what waits in an output folder.
      *
      * @throws TrackingException when no server is named, or a variable has a value that is not allowed
+     * @throws FlowCutException when the folder is not there, or cannot be read
      */
-    public Pushed push(Path out) {
-        return tracking.push(outbox(out), () -> {});
+    public Pushed push(Location out, StorageConfig storage) {
+        try (AnyFiles files = new AnyFiles(storage.options(""))) {
+            if (files.stat(out).isEmpty()) {
+                throw FlowCutException.badInput(out.toString(), "no such output folder");
+            }
+            Pushed pushed = push(files, out);
+            if (out.path().isPresent()) {
+                return pushed;
+            }
+            // Earlier releases left the outbox of a folder in S3 on the machine that wrote the run.
+            Path left = storage.runFolder(Sha256.of(out.toString().getBytes(StandardCharsets.UTF_8)));
+            return pushed.plus(push(files, Location.of(left)));
+        }
+    }
+
+    private Pushed push(FileSystem files, Location out) {
+        try (OutputOutbox outbox = new OutputOutbox(files, out)) {
+            return outbox.push(tracking, () -> {});
+        }
     }
 
     /** The output folder and what was labelled, by which people tell runs apart. */
@@ -299,14 +321,13 @@ public final class RunTracking {
         metrics.put(side + "/meanScore", split.meanScore());
     }
 
-    private static DatasetLogged dataset(Path folder, String name, AssemblyResult result) {
+    private static DatasetLogged dataset(FileSystem files, Location folder, String name, AssemblyResult result) {
         JsonMapper json = new JsonMapper();
-        Path description = folder.resolve("dataset.json");
+        Location description = folder.resolve("dataset.json");
         String columns;
-        try {
-            columns = json.readTree(Files.readAllBytes(description))
-                    .path("schema")
-                    .toString();
+        try (InputStream in =
+                files.open(description).orElseThrow(() -> new TrackingException(description + ": is missing"))) {
+            columns = json.readTree(in).path("schema").toString();
         } catch (IOException e) {
             throw new TrackingException(description + ": cannot be read: " + e.getMessage(), e);
         }
@@ -315,7 +336,6 @@ public final class RunTracking {
         profile.put("trainSegments", result.train().segments());
         profile.put("valSegments", result.val().segments());
         profile.put("instances", result.train().instances() + result.val().instances());
-        return new DatasetLogged(
-                name, result.digest(), folder.toUri().toString(), columns, profile.toString(), "training");
+        return new DatasetLogged(name, result.digest(), folder.uri(), columns, profile.toString(), "training");
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.TrackingEvent;
-import io.flowcut.worker.tracking.RunTracking;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,7 +47,8 @@ class AblateAndAssembleTest {
         // Without refinement only that and the matching are done again.
         assertThat(settings.get(1).get("computed").asLong()).isEqualTo(12);
         assertThat(settings.get(1).get("setting").asText()).isEqualTo("crf.enabled=false");
-        assertThat(RunTracking.outbox(out.resolve("full")).runs()).hasSize(1);
+        assertThat(new Outbox(out.resolve("full").resolve(OutputNames.TRACKING)).runs())
+                .hasSize(1);
         assemble(out);
     }
 
@@ -71,7 +72,7 @@ class AblateAndAssembleTest {
         JsonNode train =
                 new ObjectMapper().readTree(dataset.resolve("train.json").toFile());
         assertThat(train.get("videos")).hasSize(result.at("/train/segments").asInt());
-        Outbox outbox = RunTracking.outbox(dataset);
+        Outbox outbox = new Outbox(dataset.resolve(OutputNames.TRACKING));
         assertThat(outbox.all(outbox.runs().get(0)))
                 .map(Outbox.Entry::event)
                 .anyMatch(event -> event instanceof TrackingEvent.DatasetLogged logged

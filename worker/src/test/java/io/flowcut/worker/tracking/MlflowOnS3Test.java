@@ -3,6 +3,7 @@ package io.flowcut.worker.tracking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.mlflow.ArtifactUploader;
 import io.flowcut.mlflow.Outbox;
@@ -39,7 +40,7 @@ class MlflowOnS3Test {
         new Random(0).nextBytes(content);
         Path large = Files.write(folder.resolve("state.bin"), content);
         Path small = Files.writeString(folder.resolve("run.json"), "{}");
-        Outbox outbox = RunTracking.outbox(folder);
+        Outbox outbox = new Outbox(folder.resolve(OutputNames.TRACKING));
         outbox.append("run-1", new RunStarted("shared", "r", 1, Map.of(), Map.of()));
         outbox.append("run-1", new ArtifactLogged(large.toString(), "checkpoints/state.bin"));
         outbox.append("run-1", new ArtifactLogged(small.toString(), "run.json"));

@@ -3,8 +3,10 @@ package io.flowcut.worker.tracking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.run.JobStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +105,8 @@ class RealTrackingTest {
         for (String file : List.of("run.json", "report.html", "labels.png")) {
             Files.writeString(out.resolve(file), file);
         }
-        assertThat(tracking.record(out, RunTrackingTest.SUMMARY)).isEmpty();
+        assertThat(tracking.record(Location.of(out), StorageConfig.DEFAULT, RunTrackingTest.SUMMARY))
+                .isEmpty();
         assertThat(server.runs("completed")).hasSize(1);
         assertThat(status("completed")).isEqualTo("FINISHED");
         JsonNode info = server.runs("completed").at("/0/info");
@@ -135,8 +138,12 @@ class RealTrackingTest {
         // The only file that was not kept of them.
         Files.createFile(out.resolve("labels/report.html"));
         RunTracking tracking = tracking("any");
-        assertThat(tracking.push(out.resolve("labels")).trouble()).isEmpty();
-        assertThat(tracking.push(out.resolve("dataset")).trouble()).isEmpty();
+        assertThat(tracking.push(Location.of(out.resolve("labels")), StorageConfig.DEFAULT)
+                        .trouble())
+                .isEmpty();
+        assertThat(tracking.push(Location.of(out.resolve("dataset")), StorageConfig.DEFAULT)
+                        .trouble())
+                .isEmpty();
         assertThat(server.runs("flowcut"))
                 .hasSize(2)
                 .allSatisfy(run -> assertThat(run.at("/info/status").asText()).isEqualTo("FINISHED"));

@@ -3,6 +3,8 @@ package io.flowcut.worker.tracking;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
@@ -12,6 +14,7 @@ import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
@@ -47,8 +50,9 @@ class RunTrackingTest {
 
     @Test
     void withoutAServerARunWaitsInTheOutbox() {
-        assertThat(new RunTracking(Map.of()).record(out, SUMMARY)).isEmpty();
-        Outbox outbox = RunTracking.outbox(out);
+        assertThat(new RunTracking(Map.of()).record(Location.of(out), StorageConfig.DEFAULT, SUMMARY))
+                .isEmpty();
+        Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
         assertThat(outbox.runs()).hasSize(1);
         List<Outbox.Entry> events = outbox.pending(outbox.runs().get(0));
         assertThat(events)
@@ -71,16 +75,17 @@ class RunTrackingTest {
     @Test
     void aServerThatIsDownIsReportedAndLosesNothing() {
         RunTracking tracking = new RunTracking(Map.of(Tracking.URI_VARIABLE, "http://127.0.0.1:1"));
-        assertThat(tracking.record(out, SUMMARY).orElseThrow())
+        assertThat(tracking.record(Location.of(out), StorageConfig.DEFAULT, SUMMARY)
+                        .orElseThrow())
                 .contains("http://127.0.0.1:1")
                 .contains("flowcut tracking push " + out);
-        Outbox outbox = RunTracking.outbox(out);
+        Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
         assertThat(outbox.pending(outbox.runs().get(0))).hasSize(7);
     }
 
     @Test
     void pushingNeedsAServer() {
-        assertThatThrownBy(() -> new RunTracking(Map.of()).push(out))
+        assertThatThrownBy(() -> new RunTracking(Map.of()).push(Location.of(out), StorageConfig.DEFAULT))
                 .isInstanceOf(TrackingException.class)
                 .hasMessageContaining(Tracking.URI_VARIABLE);
     }

@@ -3,7 +3,6 @@ package io.flowcut.activities.training.tracking;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.training.run.Curve;
 import io.flowcut.activities.training.tracking.TrackingServer.WorkflowRun;
-import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
@@ -122,7 +121,7 @@ final class TrainingEvents {
     }
 
     /** Everything but the files and the end of a training that has a model. */
-    void append(Outbox outbox) {
+    void append(OutputOutbox outbox) {
         outbox.append(key(), started());
         outbox.append(key(), dataset(state.first()));
         for (RoundResult round : state.finished()) {
@@ -149,7 +148,7 @@ final class TrainingEvents {
     }
 
     /** Returns the key of the round's run. */
-    private String appendRound(Outbox outbox, int round, TrainingData data, long startedMillis) {
+    private String appendRound(OutputOutbox outbox, int round, TrainingData data, long startedMillis) {
         String key = key() + "-round-" + round;
         Map<String, String> tags = tags(data);
         tags.put("flowcut.round", Integer.toString(round));

@@ -2,36 +2,29 @@ package io.flowcut.activities.training.tracking;
 
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.activities.training.input.ClipSource;
 import io.flowcut.activities.training.run.DatasetReader;
-import io.flowcut.activities.training.run.ModelPublisher;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.training.tracking.TrackingServer.WorkflowRun;
-import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingException;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
-import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.TrainingRequest;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,14 +41,20 @@ public final class TrainingTracker {
     private final DatasetReader datasets;
     private final TrainingBackend backend;
     private final ArtifactStore store;
+    private final FileSystem files;
 
     public TrainingTracker(
-            TrackingServer target, DatasetReader datasets, TrainingBackend backend, ArtifactStore store) {
+            TrackingServer target,
+            DatasetReader datasets,
+            TrainingBackend backend,
+            ArtifactStore store,
+            FileSystem files) {
         this.target = target;
         tracking = target.tracking();
         this.datasets = datasets;
         this.backend = backend;
         this.store = store;
+        this.files = files;
     }
 
     /** @param alive to be called now and then; throws when the work shall stop */
@@ -68,43 +67,39 @@ public final class TrainingTracker {
         String columns =
                 datasets.columns(training.resumeFrom().orElseThrow().first().uri());
         TrainingEvents events = new TrainingEvents(request, workflow, target, store, columns);
-        boolean stays = finished && Location.of(training.output()).path().isPresent();
-        try (WorkFolder work = new WorkFolder()) {
-            Path folder = stays ? Path.of(URI.create(training.output())) : work.path();
-            Outbox outbox = new Outbox(folder.resolve(OutputNames.TRACKING));
+        Location output = Location.of(training.output());
+        try (WorkFolder work = new WorkFolder();
+                OutputOutbox outbox = new OutputOutbox(files, finished ? output : Location.of(work.path()))) {
             events.append(outbox);
             if (finished) {
-                appendModel(outbox, events, folder, training, workflow, alive);
+                appendModel(outbox, events, training, alive);
             } else {
                 appendSamples(
                         outbox,
                         events,
-                        folder,
+                        work.path(),
                         training.resumeFrom().orElseThrow().round());
             }
+            outbox.save();
             if (!tracking.hasServer()) {
                 return new Tracked(Optional.empty(), Optional.empty());
             }
-            Pushed pushed = tracking.push(outbox, alive);
+            Pushed pushed = outbox.push(tracking, alive);
             return new Tracked(
                     Optional.ofNullable(pushed.pages().get(events.key())),
-                    pushed.trouble().map(trouble -> later(trouble, training, stays)));
+                    pushed.trouble().map(trouble -> later(trouble, output, finished)));
         } catch (TrackingException e) {
-            return new Tracked(Optional.empty(), Optional.of(later(String.valueOf(e.getMessage()), training, stays)));
+            return new Tracked(Optional.empty(), Optional.of(later(String.valueOf(e.getMessage()), output, finished)));
         }
     }
 
-    private static String later(String trouble, TrainingRequest training, boolean stays) {
+    private static String later(String trouble, Location output, boolean stays) {
         log.warn("the tracking server is told later: {}", trouble);
-        return "tracking: " + trouble
-                + (stays
-                        ? "; flowcut tracking push "
-                                + URI.create(training.output()).getPath() + " sends it later"
-                        : "");
+        return stays ? OutputOutbox.later(trouble, output) : "tracking: " + trouble;
     }
 
     /** Adds what the model saw at the last validation. */
-    private void appendSamples(Outbox outbox, TrainingEvents events, Path folder, RoundState round) {
+    private void appendSamples(OutputOutbox outbox, TrainingEvents events, Path folder, RoundState round) {
         round.last()
                 .ifPresent(figures -> figures.samples().ifPresent(sheet -> {
                     String name = "samples/round-" + round.round() + "-step-" + figures.step() + ".png";
@@ -115,34 +110,16 @@ public final class TrainingTracker {
     }
 
     /** Adds the files of the output folder, the model among them, and the end of the run. */
-    private void appendModel(
-            Outbox outbox,
-            TrainingEvents events,
-            Path folder,
-            TrainingRequest training,
-            WorkflowRun workflow,
-            Runnable alive) {
+    private void appendModel(OutputOutbox outbox, TrainingEvents events, TrainingRequest training, Runnable alive) {
         List<RoundResult> rounds = training.resumeFrom().orElseThrow().finished();
         RoundResult best = rounds.stream()
                 .filter(RoundResult::counts)
                 .reduce((first, second) -> second)
                 .orElseThrow();
-        OutputFolder output = OutputFolder.of(folder);
-        if (Location.of(training.output()).path().isEmpty()) {
-            new ModelPublisher(store)
-                    .publish(
-                            new PublishRequest(
-                                    training.name(),
-                                    workflow.id(),
-                                    training.config(),
-                                    rounds,
-                                    best.round(),
-                                    training.output()),
-                            output);
-        }
+        Location folder = Location.of(training.output());
         alive.run();
         if (training.registerAs().isPresent()) {
-            describeModel(training, best, output);
+            describeModel(training, best, new OutputFolder(files, training.output()));
         }
         appendFiles(outbox, events, folder, List.of("config.json", "training.json", "curves", "samples", "model"));
         events.registration(best).ifPresent(event -> outbox.append(events.key(), event));
@@ -162,23 +139,21 @@ public final class TrainingTracker {
         }
     }
 
-    private static void appendFiles(Outbox outbox, TrainingEvents events, Path folder, List<String> parts) {
+    private void appendFiles(OutputOutbox outbox, TrainingEvents events, Location folder, List<String> parts) {
         for (String part : parts) {
-            Path start = folder.resolve(part);
-            if (Files.notExists(start)) {
-                continue;
-            }
-            try (Stream<Path> found = Files.walk(start)) {
-                found.filter(Files::isRegularFile)
-                        .filter(file -> !file.getFileName().toString().startsWith("."))
-                        .sorted()
-                        .forEach(file -> outbox.append(
-                                events.key(),
-                                new ArtifactLogged(
-                                        file.toString(), folder.relativize(file).toString())));
-            } catch (IOException e) {
-                throw FlowCutException.storage(start.toString(), "cannot be read: " + e.getMessage(), e);
-            }
+            List<Location> found = new ArrayList<>();
+            files.stat(folder.resolve(part)).ifPresent(entry -> {
+                if (entry.folder()) {
+                    files.walk(entry.location(), file -> found.add(file.location()));
+                } else {
+                    found.add(entry.location());
+                }
+            });
+            found.stream()
+                    .filter(file -> !file.name().startsWith("."))
+                    .map(file -> file.in(folder))
+                    .sorted()
+                    .forEach(path -> outbox.appendFile(events.key(), path));
         }
     }
 }
