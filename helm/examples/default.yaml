@@ -1,2 +1,2 @@
-# As the chart comes: one pool that does everything on processors.
+# As the chart comes: one pool that does everything on CPUs.
 {}

@@ -45,7 +45,7 @@ spec:
             severity: critical
           annotations:
             summary: No worker of FlowCut is seen.
-            description: No worker's metrics were read for ten minutes; jobs stand still.
+            description: No worker's metrics were read for ten minutes; jobs make no progress.
         {{- end }}
         - alert: FlowCutWorkerNotReady
           expr: flowcut_ready == 0
@@ -54,7 +54,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ print "{{ $labels.pod }} is not ready." | quote }}
-            description: {{ print "It takes no work since " $limits.notReadyMinutes " minutes; /readyz on its metrics port says why: a full disk, or a store that does not answer." | quote }}
+            description: {{ print "It has taken no work for " $limits.notReadyMinutes " minutes; /readyz on its metrics port says why: a full disk, or a store that does not answer." | quote }}
         - alert: FlowCutBacklog
           expr: |
             sum by (task_queue) (rate(temporal_activity_schedule_to_start_latency_seconds_sum[10m]))
@@ -71,7 +71,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: {{ print "Steps fail for good with {{ $labels.error_type }}." | quote }}
+            summary: {{ print "Steps fail permanently with {{ $labels.error_type }}." | quote }}
             description: {{ print "{{ $value | humanize }} in an hour; their videos are skipped. docs/operations.md says what each error means." | quote }}
         - alert: FlowCutRetries
           expr: |
@@ -80,7 +80,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Many steps fail and are made again.
+            summary: Many steps fail and are retried.
             description: {{ print "{{ $value | humanizePercentage }} of all attempts." | quote }}
         - alert: FlowCutStalled
           expr: |
@@ -113,7 +113,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Calls to S3 are repeated all the time.
+            summary: Calls to S3 are retried all the time.
             description: {{ print "{{ $value | humanize }} a second; the store refuses, is slow, or throttles." | quote }}
         - alert: FlowCutTemporalUnreachable
           expr: sum by (pod, pool) (rate(temporal_long_request_failure_total{status_code="UNAVAILABLE"}[5m])) > 0.05
@@ -122,14 +122,14 @@ spec:
             severity: critical
           annotations:
             summary: {{ print "{{ $labels.pod }} does not reach Temporal." | quote }}
-            description: Its polls fail since ten minutes; workers go on when the service is back.
+            description: Its polls have failed for ten minutes; workers resume when the service is back.
         - alert: FlowCutMemory
           expr: max by (pod, pool) (flowcut_memory_bytes{kind="resident"}) / on (pod, pool) max by (pod, pool) (flowcut_memory_limit_bytes{kind="machine"}) > 0.92
           for: 10m
           labels:
             severity: warning
           annotations:
-            summary: {{ print "{{ $labels.pod }} is near its bound of memory." | quote }}
+            summary: {{ print "{{ $labels.pod }} is near its memory limit." | quote }}
             description: {{ print "{{ $value | humanizePercentage }} of it; lower worker.memory or worker.slots, or give it more." | quote }}
 {{- end }}
 {{- end }}

@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "ablate",
         description = {
-            "Show what each stage brings: label the same videos under several settings and compare each with the"
-                    + " truth.",
+            "Run an ablation: label the same videos under several settings, and score each against"
+                    + " the ground truth.",
             "",
             "Varies one stage at a time. All settings share OUT/artifacts, so each computes only what it changes; the"
                     + " labels of a setting are in OUT/SETTING."
@@ -60,9 +60,9 @@ final class AblateCommand extends BaseCommand {
             names = "--gt",
             required = true,
             paramLabel = "[VIDEO=]DIR",
-            description =
-                    "True masks of a video: palette PNGs named as its frames. Without VIDEO it is named as a frame"
-                            + " folder would be: by the folder, or the one above a folder masks. Repeatable.")
+            description = "Ground-truth masks of a video: palette PNGs named like its frames. Without VIDEO,"
+                    + " the video is named after the folder, or after its parent if the folder is called"
+                    + " masks. Repeatable.")
     private List<String> truth;
 
     @Option(
@@ -76,7 +76,7 @@ final class AblateCommand extends BaseCommand {
             names = "--settings",
             split = ",",
             paramLabel = "NAME",
-            description = "Only these settings; those of ncut are for networks.")
+            description = "Run only these settings. The ncut settings need a network in features.model.")
     private List<String> names = List.of();
 
     @Mixin

@@ -33,7 +33,7 @@ final class ClipScores {
             }
         }
         if (results.isEmpty()) {
-            throw badInput(found.toString(), "no folder is named as a clip of the truth");
+            throw badInput(found.toString(), "no folder is named like a clip of the ground truth");
         }
     }
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
         description = {
             "Print every setting with its effective value, as YAML that --config reads.",
             "",
-            "Later ones win: defaults, the file, environment variables (ncut.maxMasks is FLOWCUT_NCUT_MAX_MASKS),"
+            "Later sources override earlier ones: defaults, the file, environment variables (ncut.maxMasks is FLOWCUT_NCUT_MAX_MASKS),"
                     + " --set."
         },
         footer = {

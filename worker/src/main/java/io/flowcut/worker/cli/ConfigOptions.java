@@ -23,15 +23,14 @@ public final class ConfigOptions {
             names = "--set",
             paramLabel = "KEY=VALUE",
             description =
-                    "One setting, such as --set ncut.tau=0.3; wins over the file and the environment. Repeatable.")
+                    "One setting, such as --set ncut.tau=0.3; overrides the file and the environment. Repeatable.")
     List<String> assignments = new ArrayList<>();
 
     @Option(
             names = "--preset",
             paramLabel = "PRESET",
             description =
-                    "Networks for flow and features, as the paper has them (docs/models.md): ${COMPLETION-CANDIDATES}. Other"
-                            + " settings win.")
+                    "The paper's networks for optical flow and features (docs/models.md): ${COMPLETION-CANDIDATES}. Other settings override the preset.")
     Preset preset;
 
     /** Loads the configuration; what is logged from now on has the format that it names. */

@@ -23,11 +23,10 @@ final class DatasetCommand extends BaseCommand {
     @Command(
             name = "assemble",
             description = {
-                "Put a training dataset together from label outputs.",
+                "Assemble a training dataset from the pseudo-labels of one or more runs.",
                 "",
                 "Takes the segments of every output whose frames lie at most 4 apart and whose masks"
-                        + " match with an IoU above 0.5, and of those what passes the filters on quality and"
-                        + " size. A video that several outputs hold counts once; every video lies on one side of the"
+                        + " match with an IoU above 0.5, and keeps those that pass the filters on quality and size. A video that several outputs hold counts once; every video lies on one side of the"
                         + " split.",
                 "",
                 "Writes train.json, val.json (YouTube-VIS), videos.jsonl, statistics.json, dataset.json and README.md,"

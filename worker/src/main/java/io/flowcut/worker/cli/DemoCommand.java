@@ -20,11 +20,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description = {
-            "Label a generated clip whose truth is known, score the labels and write a report.",
+            "Label a generated clip with known ground truth, score the pseudo-labels and write a report.",
             "",
-            "Needs no network and no model files. Textured objects move, turn and hide one another before a textured"
-                    + " background under camera shake; they are labelled exactly as flowcut label would, and J (IoU,"
-                    + " a mean over frames) of every object is printed."
+            "Needs no download and no model files. Textured objects move, turn and occlude one"
+                    + " another in front of a textured background, under camera shake. They are labelled"
+                    + " exactly as by flowcut label, and J (the mean IoU over the frames) is printed for"
+                    + " every object."
         },
         footer = {
             "",
@@ -39,13 +40,13 @@ final class DemoCommand extends BaseCommand {
             description = "Folder for the clip and the outputs; default: ${DEFAULT-VALUE}.")
     private Path out = Path.of("out", "demo");
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Another clip for every number; default: ${DEFAULT-VALUE}.")
+    @Option(names = "--seed", paramLabel = "N", description = "Random seed of the clip; default: ${DEFAULT-VALUE}.")
     private long seed = DemoClip.Options.DEFAULT.seed();
 
-    @Option(names = "--frames", paramLabel = "N", description = "Length of the clip; default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--frames",
+            paramLabel = "N",
+            description = "Length of the clip in frames; default: ${DEFAULT-VALUE}.")
     private int frames = DemoClip.Options.DEFAULT.frames();
 
     @Option(names = "--objects", paramLabel = "N", description = "Number of objects; default: ${DEFAULT-VALUE}.")

@@ -15,23 +15,26 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "evaluate",
-        description = "Hold labels against truth.",
+        description = "Score labels against the ground truth.",
         subcommands = {EvaluateDavisCommand.class, EvaluateYtvisCommand.class, EvaluateCommand.Tracks.class})
 final class EvaluateCommand extends BaseCommand {
     /** {@code flowcut evaluate tracks}. */
     @Command(
             name = "tracks",
             description = {
-                "Hold the tracks of one video, or of many, against their true masks.",
+                "Score the tracks of one or more videos against their ground-truth masks.",
                 "",
-                "Of one video, prints the mean IoU over the frames between all true objects together and the best single track (one"
-                        + " identity for the whole clip), the same for all tracks together, and J of each object with"
-                        + " the track that fits it best, one to one. Frames without truth do not count; two empty masks"
-                        + " have an IoU of 1, a missing one 0. Truth of another size is brought to that of the tracks.",
+                "For one video, prints the mean IoU between the union of the ground-truth objects"
+                        + " and the best single track (one identity for the whole clip), and the same for the"
+                        + " union of all tracks. It also matches objects and tracks one to one, and prints"
+                        + " J for each object. Frames without ground truth do not count. Two empty masks have"
+                        + " an IoU of 1, and a missing mask has 0. Ground truth of another size is scaled to"
+                        + " the size of the tracks.",
                 "",
-                "Of many, prints for each the mean IoU of the track that FlowCut ranks first with all true objects"
-                        + " together, and the mean J over the true objects; at the end the means over all videos and over"
-                        + " all objects. Places in a folder Ignore beside Annotations do not count."
+                "For several videos, prints for each the mean IoU between the top-ranked track and"
+                        + " the union of the ground-truth objects, and the mean J of these objects. The means"
+                        + " over all videos and all objects follow. Pixels marked in a folder Ignore beside"
+                        + " Annotations do not count."
             },
             footer = {
                 "",
@@ -44,15 +47,15 @@ final class EvaluateCommand extends BaseCommand {
                 names = "--gt",
                 required = true,
                 paramLabel = "DIR",
-                description = "True masks of the video: palette PNGs named as its frames. Of many: a folder that holds"
-                        + " a folder of them for each, or one with Annotations, as DAVIS.")
+                description = "Ground-truth masks of the video: palette PNGs named like its frames. For several"
+                        + " videos: a folder with one such folder for each, or a DAVIS root with Annotations.")
         private Path truth;
 
         @Option(
                 names = "--pred",
                 required = true,
                 paramLabel = "DIR",
-                description = "Tracks of the video: OUT/masks/VIDEO of flowcut label; of many: OUT/masks.")
+                description = "Tracks of the video: OUT/masks/VIDEO of flowcut label; for several videos: OUT/masks.")
         private Path predicted;
 
         @Mixin

@@ -18,21 +18,21 @@ import picocli.CommandLine.Option;
 @Command(
         name = "davis",
         description = {
-            "J and F of DAVIS 2017 (mean, recall, decay), as the official evaluator gives them.",
+            "Compute the DAVIS metrics J and F (mean, recall, decay), as the official evaluator" + " does.",
             "",
-            "The objects of a sequence are those of its first frame; found objects are given to them one to one so"
-                    + " that J&F is highest. Void pixels (255) of the truth are background. Every frame of the truth"
-                    + " needs a picture of the same name.",
+            "The objects of a sequence are those of its first frame; predicted objects are matched to them one to one so that J&F is highest. Void pixels"
+                    + " (255) of the ground truth are background. Every ground-truth frame needs a predicted"
+                    + " mask of the same name.",
             "",
             "With --year 2016 a sequence has one object, and its first and last frame do not count. J and F are"
                     + " printed for the track that FlowCut ranks first (label 1), for all tracks together, and for"
-                    + " the best track, which is chosen by the truth. Sequences without a folder in --pred are left"
+                    + " the best track, which is chosen using the ground truth. Sequences without a folder in --pred are left"
                     + " out; without --set those of train and val count."
         },
         footer = {
             "",
             "Example:",
-            "  flowcut evaluate davis --gt DAVIS --pred out/masks --json figures.json",
+            "  flowcut evaluate davis --gt DAVIS --pred out/masks --json metrics.json",
             "  flowcut evaluate davis --year 2016 --gt DAVIS --pred out/masks --sheet worst.png"
         })
 final class EvaluateDavisCommand extends BaseCommand {
@@ -41,7 +41,7 @@ final class EvaluateDavisCommand extends BaseCommand {
             required = true,
             paramLabel = "DIR",
             description =
-                    "True masks: a DAVIS root (with Annotations and ImageSets), or a folder that holds a folder of"
+                    "Ground-truth masks: a DAVIS root (with Annotations and ImageSets), or a folder that holds a folder of"
                             + " palette PNGs for each sequence.")
     private Path truth;
 
@@ -50,7 +50,7 @@ final class EvaluateDavisCommand extends BaseCommand {
             required = true,
             paramLabel = "DIR",
             description =
-                    "Found masks: a folder of palette PNGs for each sequence, such as OUT/masks of flowcut label.")
+                    "Predicted masks: a folder of palette PNGs for each sequence, such as OUT/masks of flowcut label.")
     private Path found;
 
     @Option(
@@ -63,13 +63,14 @@ final class EvaluateDavisCommand extends BaseCommand {
             names = "--max-proposals",
             defaultValue = "20",
             paramLabel = "N",
-            description = "Highest label that a found object may have; the challenge takes ${DEFAULT-VALUE}.")
+            description = "Highest label that a predicted object may have; the challenge takes ${DEFAULT-VALUE}.")
     private int maxProposals;
 
     @Option(
             names = "--semi-supervised",
-            description = "Score the semi-supervised task instead: found objects have the labels of the true ones, and"
-                    + " the first and last frame do not count.")
+            description =
+                    "Score the semi-supervised task instead: predicted objects carry the labels of the ground truth, and"
+                            + " the first and last frame do not count.")
     private boolean semiSupervised;
 
     @Option(
@@ -82,8 +83,8 @@ final class EvaluateDavisCommand extends BaseCommand {
     @Option(
             names = "--sheet",
             paramLabel = "FILE",
-            description = "With --year 2016: write a PNG picture of the frames where the first track has the lowest J,"
-                    + " with the tracks in colour and a white line along the true object.")
+            description = "With --year 2016: write a PNG image of the frames where the first track has the lowest J,"
+                    + " with the tracks in colour and a white line along the ground-truth object.")
     private Optional<Path> sheet = Optional.empty();
 
     @Mixin

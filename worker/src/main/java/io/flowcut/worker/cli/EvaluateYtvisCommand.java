@@ -15,15 +15,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ytvis",
         description = {
-            "Average precision and recall of YouTube-VIS, as the official evaluator gives them.",
+            "Compute the YouTube-VIS metrics AP and AR, as the official evaluator does.",
             "",
-            "The IoU is that of whole tracks. Figures come with categories, for each category, and without (all taken"
-                    + " for one, which is how labels of one category are scored). Small, medium and large are mean areas"
-                    + " up to 128x128, up to 256x256 and above. A figure without any true object is -1."
+            "The IoU is that of whole tracks. Metrics are given over all categories, for each category, and class-agnostic, which"
+                    + " is how pseudo-labels of one category are scored. Small, medium and large are mean areas"
+                    + " up to 128x128, up to 256x256 and above. A metric without any ground-truth object is -1."
         },
-        footer = {"", "Example:", "  flowcut evaluate ytvis --gt valid.json --pred results.json --json figures.json"})
+        footer = {"", "Example:", "  flowcut evaluate ytvis --gt valid.json --pred results.json --json metrics.json"})
 final class EvaluateYtvisCommand extends BaseCommand {
-    @Option(names = "--gt", required = true, paramLabel = "FILE", description = "Truth: a YouTube-VIS JSON file.")
+    @Option(
+            names = "--gt",
+            required = true,
+            paramLabel = "FILE",
+            description = "Ground truth: a YouTube-VIS JSON file.")
     private Path truth;
 
     @Option(

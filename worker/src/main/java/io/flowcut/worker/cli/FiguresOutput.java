@@ -18,7 +18,7 @@ public final class FiguresOutput {
             fallbackValue = STANDARD_OUTPUT,
             paramLabel = "FILE",
             description =
-                    "Write the figures at full precision to a JSON file; without FILE, end standard output with one"
+                    "Write the metrics at full precision to a JSON file; without FILE, end standard output with one"
                             + " line of JSON.")
     private Optional<String> target = Optional.empty();
 
@@ -36,7 +36,7 @@ public final class FiguresOutput {
             byte[] content = (Json.READABLE.writeValueAsString(value) + "\n").getBytes(StandardCharsets.UTF_8);
             OutputFolder.around(file).write(file.getFileName().toString(), content);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the figures cannot be written as JSON", e);
+            throw new IllegalStateException("the metrics cannot be written as JSON", e);
         }
     }
 }

@@ -21,11 +21,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "gc",
         description = {
-            "Remove from an artifact store what no run refers to.",
+            "Remove the artifacts that no run refers to from a store.",
             "",
-            "The last run into every output folder is kept with all that its outputs were made from, and what is"
-                    + " younger than --older-than, for a run may be about to refer to it. Intermediate results that"
-                    + " nothing refers to, such as features, go: a later run with other settings computes them again."
+            "The last run into each output folder is kept, with everything that its outputs were"
+                    + " made from. So is whatever is younger than --older-than, because a running job may"
+                    + " be about to refer to it. Other intermediate results are removed, and a later run"
+                    + " that needs them computes them again."
         },
         footer = {
             "",
@@ -38,23 +39,23 @@ final class GcCommand extends BaseCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "OUT",
-            description = "Output folder whose own store is meant, when storage.uri names none.")
+            description = "Output folder whose own store is cleaned, when storage.uri is not set.")
     private String out = "";
 
     @Option(
             names = "--older-than",
             paramLabel = "DAYS",
-            description = "Keep what was written within so many days; default: ${DEFAULT-VALUE}. Longer than any run"
-                    + " that is at work.")
+            description =
+                    "Keep what was written within this many days; default: ${DEFAULT-VALUE}. Choose more than any running job has taken.")
     private double days = 7;
 
     @Option(
             names = "--forget",
             paramLabel = "OUT",
-            description = "Keep the run into this output folder no longer. Repeatable.")
+            description = "Stop keeping the run into this output folder. Repeatable.")
     private List<String> forgotten = new ArrayList<>();
 
-    @Option(names = "--dry-run", description = "Count what would go, and remove nothing.")
+    @Option(names = "--dry-run", description = "Count what would be removed, and remove nothing.")
     private boolean dryRun;
 
     @Option(names = "--json", description = "Print the result as one line of JSON.")

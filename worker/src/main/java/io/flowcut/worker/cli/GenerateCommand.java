@@ -18,11 +18,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "generate",
         description = {
-            "Write generated clips whose truth is known, for training and for evaluation.",
+            "Write generated clips with known ground truth, for training and for evaluation.",
             "",
-            "Textured objects move, turn and hide one another before a textured background under camera shake, as in"
-                    + " flowcut demo. The folder is laid out as one of flowcut label whose labels are the truth"
-                    + " (annotations.json, segments.json, masks/, run.json), with the pictures in frames/VIDEO: give"
+            "Textured objects move, turn and occlude one another in front of a textured background, under camera shake, as in"
+                    + " flowcut demo. The folder is laid out like an output of flowcut label, and its labels are the ground"
+                    + " truth"
+                    + " (annotations.json, segments.json, masks/, run.json). The frames are in frames/VIDEO. Give"
                     + " DIR/frames to flowcut label or predict, DIR to flowcut dataset assemble, and"
                     + " DIR/annotations.json to flowcut evaluate ytvis. No two seeds share a clip."
         },
@@ -34,16 +35,13 @@ final class GenerateCommand extends BaseCommand {
             names = {"-o", "--out"},
             required = true,
             paramLabel = "DIR",
-            description = "Folder for the clips and their truth; must hold no run yet.")
+            description = "Folder for the clips and their ground truth; it must not hold a run yet.")
     private String out;
 
     @Option(names = "--clips", required = true, paramLabel = "N", description = "Number of clips.")
     private int clips;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Other clips for every number; default: ${DEFAULT-VALUE}.")
+    @Option(names = "--seed", paramLabel = "N", description = "Random seed of the clips; default: ${DEFAULT-VALUE}.")
     private long seed = 1;
 
     @Option(names = "--frames", paramLabel = "N", description = "Frames of each clip; default: ${DEFAULT-VALUE}.")

@@ -45,15 +45,15 @@ abstract class JobCommand extends BaseCommand {
     }
 
     /** {@code flowcut pause}. */
-    @Command(name = "pause", description = "Hold a job: no further step begins until it is resumed.")
+    @Command(name = "pause", description = "Pause a job: no further step starts until it is resumed.")
     static final class Pause extends JobCommand {
         Pause() {
-            super(Jobs::pause, "pausing; steps at work are finished");
+            super(Jobs::pause, "pausing; running steps are finished");
         }
     }
 
     /** {@code flowcut resume}. */
-    @Command(name = "resume", description = "Go on with a paused job.")
+    @Command(name = "resume", description = "Resume a paused job.")
     static final class Resume extends JobCommand {
         Resume() {
             super(Jobs::resume, "goes on");
@@ -63,10 +63,11 @@ abstract class JobCommand extends BaseCommand {
     /** {@code flowcut cancel}. */
     @Command(
             name = "cancel",
-            description = "Cancel a job. What is finished stays in the store; submitting it again goes on from there.")
+            description =
+                    "Cancel a job. What is finished stays in the store; submitting the job again resumes from there.")
     static final class Cancel extends JobCommand {
         Cancel() {
-            super(Jobs::cancel, "is being cancelled; steps at work stop after their batch");
+            super(Jobs::cancel, "is being cancelled; running steps stop after their batch");
         }
     }
 

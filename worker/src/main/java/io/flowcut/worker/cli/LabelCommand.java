@@ -11,14 +11,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "label",
         description = {
-            "Label the moving objects of videos, with no human annotation.",
+            "Make instance pseudo-labels for videos, with no human annotation.",
             "",
             "Writes annotations.json (YouTube-VIS), segments.json, masks/VIDEO/FRAME.png (DAVIS palette), run.json and"
                     + " report.html into the output folder. What is finished is kept in OUT/.flowcut: the same command"
-                    + " resumes after a stop and reuses everything after a change that does not concern it.",
+                    + " resumes after a stop and reuses every step that a change of settings does not affect.",
             "",
-            "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the run is a job on it, which this process works"
-                    + " at and other workers may as well; storage.uri must then name a store that all of them share."
+            "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the run is a job on that service. This process works on it, and other workers may"
+                    + " join; storage.uri must then name a store that all of them share."
         },
         footer = {
             "",

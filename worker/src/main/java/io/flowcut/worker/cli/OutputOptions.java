@@ -11,7 +11,7 @@ final class OutputOptions {
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "No progress and no summary, errors only.")
+            description = "Print errors only, with no progress and no summary.")
     boolean quiet;
 
     /** How a command that shows no progress reports. */

@@ -16,11 +16,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "plan",
         description = {
-            "How long labelling will take on several workers, and what it will cost.",
+            "Estimate how long labelling will take on several workers, and what it will cost.",
             "",
-            "Label a sample of your videos on one machine like the workers first. The plan is the number of frames"
-                    + " times the seconds a frame took there, divided among the workers. Add something for preempted"
-                    + " workers: each loses the chunks in work."
+            "First label a sample of your videos on a machine like the workers: a CPU machine"
+                    + " for the default method, which uses no GPU. The plan is the number of frames"
+                    + " times the seconds a frame took there, divided among the workers. Allow for preemptions: each one loses the unfinished chunks of its worker."
         },
         footer = {
             "",
@@ -42,7 +42,7 @@ final class PlanCommand extends BaseCommand {
     @Option(names = "--workers", paramLabel = "N", description = "Number of workers; default: ${DEFAULT-VALUE}.")
     private int workers = 1;
 
-    @Option(names = "--price", paramLabel = "P", description = "Price of a worker for an hour; default: 0.")
+    @Option(names = "--price", paramLabel = "P", description = "Hourly price of a worker; default: 0.")
     private double price;
 
     @Mixin

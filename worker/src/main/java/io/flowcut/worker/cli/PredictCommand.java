@@ -9,15 +9,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "predict",
         description = {
-            "Find the objects of videos by a trained model.",
+            "Run inference on videos with a trained model.",
             "",
-            "The model sees clips that overlap; what it finds in them is joined to tracks. Writes what flowcut label"
+            "The model sees overlapping clips, and the instances that it finds in them are joined"
+                    + " into tracks. Writes what flowcut label"
                     + " writes: annotations.json, segments.json, masks/VIDEO/FRAME.png, run.json and report.html, with"
                     + " labelledBy \"model\". It resumes and reuses as flowcut label does. It is flowcut label with"
                     + " --set prediction.model=MODEL, and flowcut submit takes that setting as well.",
             "",
             "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the run is a job on it; storage.uri and the model"
-                    + " must then lie where all workers reach them."
+                    + " must then be reachable for all workers."
         },
         footer = {
             "",

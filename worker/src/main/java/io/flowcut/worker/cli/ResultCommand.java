@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Wait for a job, and write run.json and the report beside its labels.",
             "",
-            "With --out the labels are copied there first. Ctrl-C ends the waiting; the job does not notice."
+            "With --out the labels are copied there first. Ctrl-C ends the waiting; the job goes on."
         },
         footer = {"", "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."})
 final class ResultCommand extends BaseCommand {
@@ -33,7 +33,7 @@ final class ResultCommand extends BaseCommand {
     @Option(
             names = "--price",
             paramLabel = "P",
-            description = "Price of a worker of the GPU queue for an hour; the MLflow run shows what the job costs.")
+            description = "Hourly price of a worker of the GPU queue; the MLflow run shows what the job costs.")
     private double price;
 
     @Mixin

@@ -17,7 +17,7 @@ final class Signals {
     private static final Logger log = LoggerFactory.getLogger(Signals.class);
 
     /** What is said at the first signal by whoever runs steps. */
-    static final String DRAINING = "stopping; running steps finish their batch (once more: stop at once)";
+    static final String DRAINING = "stopping; running steps finish their batch (a second signal stops at once)";
 
     private final StopSignal stop;
     private final PrintWriter err;

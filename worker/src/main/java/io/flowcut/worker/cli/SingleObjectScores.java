@@ -35,7 +35,7 @@ final class SingleObjectScores {
                 .map(name -> evaluator.evaluate(name, truth.masks().resolve(name), found.resolve(name)))
                 .toList();
         if (sequences.isEmpty()) {
-            throw badInput(found.toString(), "no folder is named as a sequence of the truth");
+            throw badInput(found.toString(), "no folder is named like a sequence of the ground truth");
         }
     }
 

@@ -14,12 +14,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "status",
         description = {
-            "Show how far a job is, or list all of them.",
+            "Show the progress of a job, or list all jobs.",
             "",
-            "On a terminal the table of one is renewed every two seconds until the job ends or Ctrl-C; the job does"
-                    + " not notice either way."
+            "On a terminal a job's table is refreshed every two seconds until the job ends or Ctrl-C; Ctrl-C does not affect the job."
         },
-        footer = {"", "Exit codes: 0 done or at work, 1 it failed or was cancelled, 3 done with skipped videos."})
+        footer = {"", "Exit codes: 0 done or running, 1 it failed or was cancelled, 3 done with skipped videos."})
 final class StatusCommand extends BaseCommand {
     private static final long REFRESH_SECONDS = 2;
 
@@ -38,8 +37,8 @@ final class StatusCommand extends BaseCommand {
     @Option(
             names = "--price",
             paramLabel = "P",
-            description =
-                    "Price of a worker of the GPU queue for an hour; shows what the job has cost, and what it will.")
+            description = "Hourly price of a worker of the GPU queue; shows the cost so far and the expected"
+                    + " cost. The default method uses no such worker.")
     private double price;
 
     @Mixin

@@ -35,7 +35,7 @@ final class StatusTable {
                 job.stage().isEmpty() ? "" : ", stage " + job.stage(),
                 job.message().isEmpty() ? "" : ": " + job.message());
         String time = ProgressDisplay.readable(job.seconds());
-        row(text, "started  %s, %s %s", job.startedAt(), job.open() ? "at work for" : "took", time);
+        row(text, "started  %s, %s %s", job.startedAt(), job.open() ? "running for" : "took", time);
         if (job.total() > 0) {
             row(text, "%-8s %s", job.unit(), amount(job));
         }
@@ -77,7 +77,7 @@ final class StatusTable {
     private static void videos(StringBuilder text, JobStatus.Videos videos) {
         row(
                 text,
-                "videos   %d of %d done, %d failed, %d in work",
+                "videos   %d of %d done, %d failed, %d in progress",
                 videos.done(),
                 videos.total(),
                 videos.failed(),

@@ -18,10 +18,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "submit",
         description = {
-            "Give a labelling job to a Temporal service, and end; workers (flowcut worker) do it.",
+            "Submit a labelling job to a Temporal service and exit; workers (flowcut worker)" + " run it.",
             "",
             "Inputs, store (storage.uri) and output must be reachable for the workers under the same names. The job's"
-                    + " id comes from its inputs, configuration and output: the same submission again is the same job."
+                    + " id comes from its inputs, configuration and output: submitting the same again starts nothing new, unless the input files have changed."
         },
         footer = {
             "",
@@ -40,10 +40,13 @@ final class SubmitCommand extends BaseCommand {
             description = "Folder that the workers write to, or s3://bucket/prefix; one for every job.")
     private String out;
 
-    @Option(names = "--again", description = "Run a job again that is done; what the store has is reused.")
+    @Option(
+            names = "--again",
+            description = "Run a finished job again, or restart a running one whose input files have changed."
+                    + " Stored results are reused.")
     private boolean again;
 
-    @Option(names = "--replace", description = "Write over the labels of another run in the output folder.")
+    @Option(names = "--replace", description = "Overwrite the labels of another run in the output folder.")
     private boolean replace;
 
     @Option(
@@ -101,7 +104,7 @@ final class SubmitCommand extends BaseCommand {
         }
         String what = switch (job.state()) {
             case STARTED -> "submitted, " + job.videos() + (job.videos() == 1 ? " video" : " videos");
-            case RUNNING -> "is at work already";
+            case RUNNING -> "is running already";
             case DONE -> "is done already (--again runs it again)";
         };
         terminal().err().println("job " + what + "; output " + output.uri());

@@ -19,9 +19,9 @@ final class TemporalCommand extends BaseCommand {
     /** {@code flowcut temporal init}. */
     @Command(
             name = "init",
-            description = "Register the search attributes FlowCutDataset, FlowCutStage and FlowCutState in the"
-                    + " namespace. Doing it twice is harmless; without it jobs run all the same, but cannot be searched"
-                    + " by these.")
+            description =
+                    "Register the search attributes FlowCutDataset, FlowCutStage and FlowCutState in the"
+                            + " namespace. Doing it twice is harmless; without it jobs still run, but cannot be searched by these attributes.")
     static final class Init extends BaseCommand {
         @Mixin
         private TemporalOptions temporal;

@@ -15,8 +15,9 @@ public final class TemporalOptions {
     @Option(
             names = "--temporal",
             paramLabel = "HOST:PORT",
-            description = "Temporal service; wins over TEMPORAL_ADDRESS. The other TEMPORAL_* variables and the profile"
-                    + " file (TEMPORAL_CONFIG_FILE, TEMPORAL_PROFILE) say the rest: namespace, TLS, API key.")
+            description =
+                    "Address of the Temporal service; overrides TEMPORAL_ADDRESS. The other TEMPORAL_* variables and the profile"
+                            + " file (TEMPORAL_CONFIG_FILE, TEMPORAL_PROFILE) set the namespace, TLS and the API key.")
     String address;
 
     /** Whether a service was asked for. */

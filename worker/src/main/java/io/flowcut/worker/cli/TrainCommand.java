@@ -21,12 +21,11 @@ import picocli.CommandLine.Option;
             "Train a video instance segmentation model on a dataset that flowcut dataset assemble made.",
             "",
             "Writes model/ (what flowcut predict takes), curves/, config.json and training.json into the output"
-                    + " folder. The state is kept every training.checkpointSteps: the same command goes on after a stop or"
-                    + " a kill, and ends with the same weights on a processor. With MLFLOW_TRACKING_URI set, losses and"
-                    + " figures are sent there while it runs; without, flowcut tracking push sends them later.",
+                    + " folder. A checkpoint is kept every training.checkpointSteps steps: the same command resumes"
+                    + " after a stop or"
+                    + " a kill, and ends with the same weights on the same kind of CPU. With MLFLOW_TRACKING_URI set, losses and metrics are sent there while it runs; without, flowcut tracking push sends them later.",
             "",
-            "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the training is a workflow on it, which this"
-                    + " process works at and other workers may as well; storage.uri must then name a store that all of"
+            "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the training is a workflow on that service. This process works on it, and other workers may join; storage.uri must then name a store that all of"
                     + " them share."
         },
         footer = {

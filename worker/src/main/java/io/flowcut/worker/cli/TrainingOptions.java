@@ -16,13 +16,14 @@ public final class TrainingOptions {
     @Option(
             names = "--preset",
             paramLabel = "PRESET",
-            description = "Size of the model: ${COMPLETION-CANDIDATES} (docs/training.md). Other settings win.")
+            description =
+                    "Size of the model: ${COMPLETION-CANDIDATES} (docs/training.md). Other settings override the preset.")
     Preset.Training preset = Preset.Training.TINY;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "Rounds of self-training at most; the same as --set rounds.count=N.")
+            description = "Maximum number of self-training rounds; the same as --set rounds.count=N.")
     Integer rounds;
 
     @Option(
@@ -34,7 +35,7 @@ public final class TrainingOptions {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "One setting, such as --set training.steps=1000; wins over the file and the environment."
+            description = "One setting, such as --set training.steps=1000; overrides the file and the environment."
                     + " Repeatable.")
     List<String> assignments = new ArrayList<>();
 

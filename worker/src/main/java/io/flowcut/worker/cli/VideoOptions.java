@@ -10,7 +10,8 @@ public final class VideoOptions {
     @Parameters(
             arity = "1..*",
             paramLabel = "INPUT",
-            description = "Folder of frames (jpg, png), video file, folder of such, or JSON-lines manifest; each may be"
+            description = "A video file, a folder of frames (jpg, png), a folder of either, or a JSON-lines"
+                    + " manifest; each may be"
                     + " s3://bucket/key.")
     private List<String> inputs;
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "worker",
         description = {
-            "Work at the jobs of a Temporal service until a signal comes.",
+            "Run the steps of jobs on a Temporal service until a signal stops the worker.",
             "",
             "At SIGTERM or Ctrl-C the worker takes no further work, finishes its chunks and ends within"
                     + " worker.gracePeriod seconds. What it has not finished by then goes to another worker."
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  flowcut worker --temporal localhost:7233 --set storage.uri=/shared/flowcut",
-            "  flowcut worker --queues gpu --set storage.uri=/shared/flowcut",
+            "  flowcut worker --queues cpu --set storage.uri=/shared/flowcut",
             "",
             "Exit codes: 0 drained, 1 failed or not drained in time, 2 usage."
         })
@@ -34,9 +34,10 @@ final class WorkerCommand extends BaseCommand {
     @Option(
             names = "--queues",
             paramLabel = "cpu,gpu,ondemand,training",
-            description = "What to work at: cpu (workflows, refinement, matching, output), gpu (flow, features, cuts),"
-                    + " ondemand (the same for chunks that lost chunk.maxPreemptions hosts), training (steps, validation"
-                    + " and prediction of trainings, one at a time); default: all.")
+            description = "Task queues to poll: cpu (workflows and the whole default method), gpu (steps with"
+                    + " a network that the settings name), ondemand (chunks that lost chunk.maxPreemptions"
+                    + " hosts), training (training, validation and prediction of pseudo-labels, one at"
+                    + " a time); default: all.")
     private String queues = "cpu,gpu,ondemand,training";
 
     @Option(
@@ -47,8 +48,7 @@ final class WorkerCommand extends BaseCommand {
     @Option(
             names = "--until-idle",
             paramLabel = "SECONDS",
-            description =
-                    "End after so many seconds without a step, as a worker should that is started when there is work.")
+            description = "Exit after this many seconds without a step; for workers that an autoscaler starts.")
     private int untilIdle;
 
     @Mixin

@@ -10,6 +10,7 @@ import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
  * Puts the configuration together. Later layers win: defaults, a preset, the YAML file, environment variables such as {@code
@@ -134,12 +136,14 @@ public final class ConfigLoader {
         JsonNode root;
         ObjectMapper mapper = new ObjectMapper(new YAMLFactory());
         mapper.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+        byte[] content = new byte[0];
         try {
-            root = mapper.readTree(Files.readAllBytes(file));
+            content = Files.readAllBytes(file);
+            root = mapper.readTree(content);
         } catch (NoSuchFileException e) {
             throw new FlowCutException(ErrorType.CONFIG, file + ": no such configuration file", e);
         } catch (JsonProcessingException e) {
-            throw new FlowCutException(ErrorType.CONFIG, file + ": not YAML: " + firstLine(e), e);
+            throw new FlowCutException(ErrorType.CONFIG, file + ": not YAML: " + cause(e, content), e);
         } catch (IOException e) {
             throw new FlowCutException(ErrorType.CONFIG, file + ": cannot be read: " + e.getMessage(), e);
         }
@@ -154,7 +158,18 @@ public final class ConfigLoader {
         flatten(file.toString(), "", root, given);
     }
 
-    private static String firstLine(JsonProcessingException e) {
+    private static String cause(JsonProcessingException e, byte[] content) {
+        // The parser's first line says only what it was doing, such as "while scanning for the next token".
+        if (e.getCause() instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
+            int line = marked.getProblemMark().getLine();
+            boolean tab = new String(content, StandardCharsets.UTF_8)
+                    .lines()
+                    .skip(line)
+                    .limit(1)
+                    .anyMatch(text -> text.matches(" *\t.*"));
+            return "line " + (line + 1) + ": "
+                    + (tab ? "it is indented with a tab; YAML allows only spaces" : marked.getProblem());
+        }
         String where = e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
         return where + e.getOriginalMessage().lines().findFirst().orElse("");
     }

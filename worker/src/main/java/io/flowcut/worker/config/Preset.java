@@ -8,12 +8,12 @@ import java.util.Map;
  * the configuration file, so whatever is set there, in the environment or on the command line wins over it.
  */
 public enum Preset {
-    /** RAFT-large with 12 updates on pictures of half the size, and DINO in bfloat16. */
+    /** RAFT-large with 12 updates on images of half the size, and DINO in bfloat16. */
     FAST(Map.of(
             "flow.model", "raft-large-12",
             "flow.maxSide", 428,
             "features.model", "dino-vits8-bf16")),
-    /** RAFT-large with 20 updates on pictures of half the size; DINO as in the paper. */
+    /** RAFT-large with 20 updates on images of half the size; DINO as in the paper. */
     BALANCED(Map.of("flow.maxSide", 428)),
     /** The paper: RAFT-large with 20 updates and DINO ViT-S/8, both in single precision. */
     EXACT(Map.of("flow.maxSide", 854, "crf.maxSide", 1280));
@@ -34,7 +34,7 @@ public enum Preset {
 
     /** Settings of a training that belong together; the same wins over them. */
     public enum Training {
-        /** A small model that trains on a processor: the defaults. */
+        /** A small model that trains on a CPU: the defaults. */
         TINY,
         /** The paper's model: ResNet-50, 100 queries, 9 layers, deformable attention; for a GPU. */
         R50;

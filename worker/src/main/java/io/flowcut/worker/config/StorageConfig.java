@@ -26,26 +26,28 @@ public record StorageConfig(
                 + " does")
         String region,
 
-        @Setting("whether the bucket stands in the path of URLs and not in the host's name, as most services beside AWS"
-                + " want it")
+        @Setting("whether URLs name the bucket in the path instead of the host name; most services"
+                + " other than AWS need true")
         boolean pathStyle,
 
         @Setting("profile of the AWS configuration files; empty = the default one")
         String profile,
 
         @Setting(
-                value = "repetitions of an S3 call that failed in a way that may pass, with pauses of 0.1 to 20"
-                        + " seconds",
+                value = "retries of an S3 call after a transient failure, with pauses of 0.1 to 20" + " seconds",
                 min = 0,
                 max = 100)
         int retries,
 
-        @Setting(
-                "folder of this machine for what can be made again: flow, features and copies of files from S3; empty ="
-                        + " flowcut/scratch in XDG_CACHE_HOME or ~/.cache")
+        @Setting("local folder for data that can be recomputed: optical flow, features and copies"
+                + " of files from S3; empty ="
+                + " flowcut/scratch in XDG_CACHE_HOME or ~/.cache")
         String scratch,
 
-        @Setting(value = "bytes that scratch may take; the least recently used files go first", min = 0, max = 1e14)
+        @Setting(
+                value = "bytes that scratch may take; the least recently used files are removed first",
+                min = 0,
+                max = 1e14)
         long scratchLimit) {
     public static final StorageConfig DEFAULT = new StorageConfig("", "", "", false, "", 12, "", 10_000_000_000L);
 
@@ -108,7 +110,7 @@ public record StorageConfig(
     }
 
     /**
-     * Where a run whose outputs go to S3 keeps its log and what waits for the tracking server: beside scratch, which may be
+     * Where a run whose outputs go to S3 keeps its log: beside scratch, which may be
      * deleted.
      *
      * @param id tells the run's output from others, a SHA-256

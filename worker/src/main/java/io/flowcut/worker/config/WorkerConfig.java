@@ -6,7 +6,10 @@ import io.flowcut.workflows.config.Settings.Setting;
 /** How much one worker process does at a time, and how it stops. */
 @Section("worker")
 public record WorkerConfig(
-        @Setting(value = "activities in work at a time from each task queue; 0 = one per processor", min = 0, max = 256)
+        @Setting(
+                value = "activities that a worker runs at the same time for each task queue; 0 = one per" + " CPU core",
+                min = 0,
+                max = 256)
         int slots,
 
         @Setting(
@@ -16,7 +19,8 @@ public record WorkerConfig(
         int gracePeriod,
 
         @Setting(
-                value = "MiB that frames in work may take in this process; a larger frame is worked on alone; 0 = two"
+                value = "MiB of memory for the frames that this process is working on; a larger frame is"
+                        + " processed alone; 0 = two"
                         + " fifths of the Java heap",
                 min = 0,
                 max = 1 << 20)

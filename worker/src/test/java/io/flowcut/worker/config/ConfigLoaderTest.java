@@ -91,6 +91,9 @@ class ConfigLoaderTest {
         assertFileRefused(yaml("ncut:\n  tau: [1, 2]\n"), "ncut.tau: [1,2] is not allowed");
         assertFileRefused(yaml("ncut:\n  tau: 0.1\n  tau: 0.2\n"), "not YAML: line 3: Duplicate");
         assertFileRefused(yaml("ncut: {tau: 0.1\n"), "not YAML: line");
+        assertFileRefused(yaml("ncut:\n\ttau: 0.1\n"), "line 2: it is indented with a tab; YAML allows only spaces");
+        assertFileRefused(yaml("ncut:\n  tau: 0.1\n  \talpha: 0.5\n"), "line 3: it is indented with a tab");
+        assertFileRefused(yaml("ncut:\n  tau: @1\n"), "line 2: found character '@' that cannot start any token");
         assertFileRefused(folder.resolve("missing.yaml"), "missing.yaml: no such configuration file");
         assertFileRefused(folder, "cannot be read");
     }

@@ -8,25 +8,28 @@ import io.flowcut.workflows.config.Settings.Setting;
  *
  * @param maxGap most frames between two neighbouring frames of a segment; 4 in the paper
  * @param minIou IoU that an object's masks in neighbouring frames of a segment must exceed; 0.5 in the paper
- * @param minArea share of the picture that each mask of an object must reach
+ * @param minArea share of the image that each mask of an object must reach
  */
 @Section("assembly")
 public record AssemblyConfig(
         int maxGap,
         double minIou,
 
-        @Setting(value = "quality score that an object must reach, the mean over its masks", min = 0, max = 1)
+        @Setting(value = "mean quality score that the masks of an instance must reach", min = 0, max = 1)
         double minScore,
 
         double minArea,
 
-        @Setting(value = "most segments of one video, spread evenly over it; 0 = all", min = 0, max = 1_000_000_000)
+        @Setting(
+                value = "maximum number of segments taken from one video, spread evenly over it; 0 = all",
+                min = 0,
+                max = 1_000_000_000)
         int maxSegments,
 
         @Setting(value = "share of the videos that are kept for validation", min = 0, max = 0.9)
         double valShare,
 
-        @Setting(value = "decides which videos are kept for validation", min = 0, max = 1e9)
+        @Setting(value = "random seed that decides which videos are kept for validation", min = 0, max = 1e9)
         int seed) {
     public static final AssemblyConfig DEFAULT = new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0.1, 0);
 }

@@ -7,24 +7,24 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("chunk")
 public record ChunkConfig(
         @Setting(
-                value = "frames that are labelled together on one host; a lost host costs those it had in work",
+                value = "frames in a chunk, the unit of work on one host; when a host is lost, its unfinished"
+                        + " chunks are computed again",
                 min = 1,
                 max = 1000)
         int frames,
 
-        @Setting(value = "chunks of one video in work at a time", min = 1, max = 64)
+        @Setting(value = "chunks of one video that are processed at the same time", min = 1, max = 64)
         int parallelism,
 
         @Setting(
-                value = "seconds without a sign of life after which a step is given to another worker",
+                value = "seconds without a heartbeat after which a step is given to another worker",
                 min = 5,
                 max = 3600)
         int heartbeatTimeout,
 
         @Setting(
-                value =
-                        "lost hosts after which a chunk goes to the queue ondemand, for machines that nobody takes away; 0"
-                                + " = it never does",
+                value = "hosts that a chunk may lose before it goes to the queue ondemand, whose machines"
+                        + " are not preempted; 0 = it never goes there",
                 min = 0,
                 max = 9)
         int maxPreemptions) {

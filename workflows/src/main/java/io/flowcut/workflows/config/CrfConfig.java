@@ -4,8 +4,8 @@ import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 
 /**
- * Refinement of a mask by a dense conditional random field. Spatial deviations are those for a picture of 854 pixels on
- * its longer side; for other pictures they scale with that side.
+ * Refinement of a mask by a dense conditional random field. Spatial deviations are those for an image of 854 pixels on
+ * its longer side; for other images they scale with that side.
  *
  * @param confidence probability that the given mask is right, at each pixel
  * @param gaussianSxy spatial deviation of the Gaussian kernel in pixels
@@ -17,9 +17,9 @@ import io.flowcut.workflows.config.Settings.Setting;
  */
 @Section("crf")
 public record CrfConfig(
-        @Setting("whether masks are refined") boolean enabled,
+        @Setting("whether masks are refined by a dense CRF") boolean enabled,
 
-        @Setting(value = "mean-field iterations at most", min = 1, max = 100)
+        @Setting(value = "maximum number of mean-field iterations", min = 1, max = 100)
         int iterations,
 
         double confidence,
@@ -31,8 +31,8 @@ public record CrfConfig(
         double minIou,
 
         @Setting(
-                value = "longer side in pixels up to which frames are refined as they are; larger ones are reduced to"
-                        + " it",
+                value =
+                        "longer side in pixels up to which frames are refined at full size; larger frames are scaled down to it",
                 min = 64,
                 max = 8192)
         int maxSide,

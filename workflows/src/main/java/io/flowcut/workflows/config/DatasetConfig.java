@@ -10,7 +10,10 @@ import io.flowcut.workflows.config.Settings.Setting;
  */
 @Section("dataset")
 public record DatasetConfig(
-        @Setting(value = "videos in work at a time; 200 of one job at most", min = 1, max = 1000)
+        @Setting(
+                value = "videos of one job that are processed at the same time; values above 200 count as" + " 200",
+                min = 1,
+                max = 1000)
         int parallelism,
 
         int pageSize,

@@ -3,23 +3,23 @@ package io.flowcut.workflows.config;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 
-/** Features of the tokens of a frame and of the picture of its flow. */
+/** Features of the tokens of a frame and of the image of its flow. */
 @Section("features")
 public record FeaturesConfig(
         @Setting(
-                value =
-                        "how objects are told from what is around them: flowcut = by how they move in a whole shot and by how they"
-                                + " look, motion = by how they move alone, or by cuts of each frame with the features of a network:"
-                                + " its name in the model cache, or a model folder",
+                value = "how instances are found: flowcut = from motion over a whole shot and objectness;"
+                        + " motion = from motion alone; or normalised cuts of each frame on the features of"
+                        + " a network, given by its name in the model cache or by its folder",
                 pattern = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
         String model,
 
         @Setting(
-                value = "size in pixels of the picture that tokens are taken from: HEIGHTxWIDTH, or fitN for N pixels"
-                        + " on the shorter side; auto = 480x480 for a network that takes any size",
+                value =
+                        "size in pixels of the image that features are extracted from: HEIGHTxWIDTH, or fitN for N pixels"
+                                + " on the shorter side; auto = 480x480 for a network that takes any size",
                 pattern = "auto|fit[1-9][0-9]{1,3}|[1-9][0-9]{1,3}x[1-9][0-9]{1,3}")
         String size) {
-    /** Objects are found by their motion and their look. */
+    /** Objects are found by their motion and objectness. */
     public static final String FLOWCUT = "flowcut";
 
     /** Objects are found by their motion alone. */

@@ -7,18 +7,18 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("flow")
 public record FlowConfig(
         @Setting(
-                value = "what estimates flow: dis = OpenCV's DIS, or a network: its name in the model cache, or a"
-                        + " model folder",
+                value = "optical flow estimator: dis = OpenCV's DIS; or a network, given by its name in the"
+                        + " model cache or by its folder",
                 pattern = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
         String model,
 
         @Setting(
-                value = "frames from a frame to the one that its flow leads to; more for high frame rates",
+                value = "distance in frames over which optical flow is estimated; raise it for high frame" + " rates",
                 min = 1,
                 max = 16)
         int stride,
 
-        @Setting(value = "longer side in pixels of the picture that flow is estimated on", min = 64, max = 4096)
+        @Setting(value = "longer side in pixels of the image that optical flow is estimated on", min = 64, max = 4096)
         int maxSide) {
     /** OpenCV's dense inverse search, which needs no network. */
     public static final String DIS = "dis";

@@ -7,7 +7,8 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("matching")
 public record MatchingConfig(
         @Setting(
-                value = "most frames between two matched frames; a track ends when it is not seen for longer",
+                value = "maximum gap in frames between two matched masks; a track that is not seen for longer"
+                        + " ends",
                 min = 1,
                 max = 64)
         int maxGap,
@@ -16,14 +17,14 @@ public record MatchingConfig(
         double minIou,
 
         @Setting(
-                value = "most frames between two parts of one track, which are joined by colour, size and place; 0 ="
-                        + " they are not joined",
+                value = "longest occlusion in frames across which two parts of a track are joined by colour,"
+                        + " size and position; 0 = they are not joined",
                 min = 0,
                 max = 1000)
         int relinkGap,
 
         @Setting(
-                value = "frames that a track must be seen in; half of the video where that is less",
+                value = "frames that a track must be seen in, or half of the video if that is fewer",
                 min = 1,
                 max = 10000)
         int minTrackFrames,

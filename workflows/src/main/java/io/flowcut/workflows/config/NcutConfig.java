@@ -10,7 +10,10 @@ import io.flowcut.workflows.config.Settings.Setting;
  */
 @Section("ncut")
 public record NcutConfig(
-        @Setting(value = "weight of the frame's features in the affinity; the flow's get 1 - alpha", min = 0, max = 1)
+        @Setting(
+                value = "weight of the image features in the affinity; the flow features get 1 - alpha",
+                min = 0,
+                max = 1)
         double alpha,
 
         @Setting(value = "affinity above which two tokens are joined", min = -1, max = 1)
@@ -18,7 +21,7 @@ public record NcutConfig(
 
         double eps,
 
-        @Setting(value = "most masks in a frame", min = 1, max = 16)
+        @Setting(value = "maximum number of masks in a frame", min = 1, max = 16)
         int maxMasks,
 
         @Setting(value = "share of the tokens that the second and later masks must exceed", min = 0, max = 0.5)

@@ -4,7 +4,7 @@ import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 
 /**
- * The video mask model: what its weights and sizes are. The defaults are the preset tiny, which trains on a processor.
+ * The video mask model: what its weights and sizes are. The defaults are the preset tiny, which trains on a CPU.
  *
  * @param channels channels of the pixel decoder, the queries and the masks; a multiple of heads
  * @param heads heads of each attention
@@ -29,19 +29,19 @@ public record NetworkConfig(
                 pattern = "|[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
         String weights,
 
-        @Setting(
-                value = "height in pixels of the picture that the network sees; a multiple of 32",
-                min = 32,
-                max = 2048)
+        @Setting(value = "height in pixels of the network's input image; a multiple of 32", min = 32, max = 2048)
         int height,
 
-        @Setting(value = "width in pixels of the picture that the network sees; a multiple of 32", min = 32, max = 2048)
+        @Setting(value = "width in pixels of the network's input image; a multiple of 32", min = 32, max = 2048)
         int width,
 
         int channels,
         int heads,
 
-        @Setting(value = "most objects that the network can find in a clip", min = 1, max = 1000)
+        @Setting(
+                value = "object queries: the maximum number of instances that the network can find in a clip",
+                min = 1,
+                max = 1000)
         int queries,
 
         int layers,

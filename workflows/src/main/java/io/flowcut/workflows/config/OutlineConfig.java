@@ -3,16 +3,16 @@ package io.flowcut.workflows.config;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 
-/** What draws the outlines of the objects that were found. */
+/** What produces the final masks of the objects that were found. */
 @Section("outline")
 public record OutlineConfig(
         @Setting(
-                value =
-                        "what draws the outlines: crf = the colours around them, which needs no human annotation; or SAM"
-                                + " 2.1, which learned from some: its name in the model cache, such as sam2.1-hiera-tiny",
+                value = "what produces the final masks: crf = a dense CRF on the colours, which needs no"
+                        + " human annotation; or SAM 2.1, which was trained on human annotation, given by its"
+                        + " name in the model cache, such as sam2.1-hiera-tiny",
                 pattern = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
         String model) {
-    /** Outlines follow the colours alone. */
+    /** Masks follow the colours alone. */
     public static final String CRF = "crf";
 
     public static final OutlineConfig DEFAULT = new OutlineConfig(CRF);
@@ -38,7 +38,7 @@ public record OutlineConfig(
         return model.substring(model.lastIndexOf('/') + 1);
     }
 
-    /** Whether a network draws the outlines. */
+    /** Whether a network produces the masks. */
     public boolean byNetwork() {
         return !model.equals(CRF);
     }

@@ -7,15 +7,15 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("prediction")
 public record PredictionConfig(
         @Setting(
-                value = "trained model that finds the objects: a folder that training wrote, s3://bucket/prefix, or a"
-                        + " name in the model cache; empty = none, features.model says how they are found",
+                value = "trained model to run inference with: a folder that training wrote, s3://bucket/prefix, or a"
+                        + " name in the model cache; empty = none, and features.model decides how instances are found",
                 pattern = "|[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
         String model,
 
         @Setting(value = "frames that pass through the network at a time", min = 1, max = 256)
         int batch,
 
-        @Setting(value = "score that an object must reach", min = 0, max = 1)
+        @Setting(value = "confidence that a predicted instance must reach", min = 0, max = 1)
         double minScore) {
     public static final PredictionConfig DEFAULT = new PredictionConfig("", 1, 0.3);
 

@@ -11,12 +11,13 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("rounds")
 public record RoundsConfig(
         @Setting(
-                value = "most trainings; each after the first learns from predictions of the one before",
+                value = "maximum number of self-training rounds; each round after the first trains on pseudo-labels"
+                        + " that the previous model predicts",
                 min = 1,
                 max = 20)
         int count,
 
-        @Setting(value = "score that a predicted track must reach to become a label", min = 0, max = 1)
+        @Setting(value = "confidence that a predicted track must reach to become a pseudo-label", min = 0, max = 1)
         double minConfidence,
 
         double minAgreement) {

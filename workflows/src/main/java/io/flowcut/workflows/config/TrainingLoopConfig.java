@@ -37,28 +37,34 @@ public record TrainingLoopConfig(
         double clipNorm,
 
         @Setting(
-                value = "numbers to compute with; auto = fp16 on a GPU; a processor always computes in fp32",
+                value = "floating-point precision; auto = fp16 on a GPU; a CPU always computes in fp32",
                 oneOf = {"auto", "fp32", "fp16"})
         String precision,
 
         @Setting(
-                value = "where the model is trained; auto = the first GPU, or the processor where there is none",
+                value = "device that the model is trained on; auto = the first usable GPU, or else the CPU",
                 pattern = "auto|cpu|gpu(:[0-9]{1,2})?")
         String device,
 
-        @Setting(value = "start of everything random: weights, order of the clips, augmentation", min = 0, max = 1e9)
+        @Setting(
+                value = "random seed of the initial weights, the order of the clips and the augmentation",
+                min = 0,
+                max = 1e9)
         int seed,
 
         int clipFrames,
 
-        @Setting(value = "steps between two checkpoints; a kill costs at most so many", min = 1, max = 1_000_000)
+        @Setting(
+                value = "steps between two checkpoints; a killed worker loses at most that many",
+                min = 1,
+                max = 1_000_000)
         int checkpointSteps,
 
         @Setting(value = "steps between two validations; 0 = only at the end of a round", min = 0, max = 10_000_000)
         int validationSteps,
 
         @Setting(
-                value = "validations without a better figure after which a round ends early; 0 = never",
+                value = "validations without a better AP50 after which a round stops early; 0 = never",
                 min = 0,
                 max = 1000)
         int patience,
