@@ -146,7 +146,7 @@ def quantised(network: Objectness) -> Callable[[Path], None]:
     torch.onnx.export(
         network.eval(),
         (torch.zeros(1, 3, 2 * PATCH, 3 * PATCH),),
-        written,
+        written,  # type: ignore[arg-type]  # The tracing exporter takes a stream as well.
         opset_version=20,
         input_names=["image"],
         output_names=OUTPUTS,
