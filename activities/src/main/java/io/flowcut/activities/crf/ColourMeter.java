@@ -24,7 +24,7 @@ public final class ColourMeter {
         return colours;
     }
 
-    /** The colours of a mask of the picture's size, which is not empty. */
+    /** The colours of a mask of the image's size, which is not empty. */
     public static ColourHistogram process(RgbImage picture, BinaryMask mask) {
         Box box = mask.box().orElseThrow();
         byte[] lab = lab(picture, box);

@@ -18,9 +18,9 @@ import org.bytedeco.opencv.opencv_core.Size;
  * symmetric normalisation of the kernels.
  *
  * <p>The spatial deviations are those of the configuration times the longer side over {@value #REFERENCE_SIDE}: they follow
- * the picture, so that a CRF does not swallow the objects of a small one.
+ * the image, so that a CRF does not swallow the objects of a small one.
  *
- * <p>The lattices are built once a picture and shared by all its masks. Memory is kept between calls, 200 to 300 bytes a
+ * <p>The lattices are built once an image and shared by all its masks. Memory is kept between calls, 200 to 300 bytes a
  * pixel. An instance is used by one caller at a time.
  */
 public final class DenseCrf {
@@ -30,7 +30,7 @@ public final class DenseCrf {
     /** Smallest deviation in pixels: the lattice of a smaller one would have more cells than can be numbered. */
     private static final double SMALLEST_DEVIATION = 0.1;
 
-    /** Side of the tiles in which pixels are visited, so that those in a row share vertices in the processor's cache. */
+    /** Side of the tiles in which pixels are visited, so that those in a row share vertices in the CPU's cache. */
     private static final int TILE = 32;
 
     /** Pixels in a block: what belongs to them stays in the first-level cache between the steps. */
@@ -86,9 +86,9 @@ public final class DenseCrf {
     public record RefinedMask(BinaryMask labels, float[] probability, double agreement) {}
 
     /**
-     * Refines the masks of one picture, each on its own.
+     * Refines the masks of one image, each on its own.
      *
-     * @param masks of the picture's size
+     * @param masks of the image's size
      * @return one result a mask, in their order: inside where the probability is above one half
      * @throws io.flowcut.workflows.error.FlowCutException of type CONFIG when the deviations are too small for the size
      */
@@ -96,7 +96,7 @@ public final class DenseCrf {
         for (BinaryMask mask : masks) {
             if (mask.width() != image.width() || mask.height() != image.height()) {
                 throw new IllegalArgumentException("a mask of " + mask.width() + "x" + mask.height()
-                        + " does not fit a picture of " + image.width() + "x" + image.height());
+                        + " does not fit an image of " + image.width() + "x" + image.height());
             }
         }
         if (image.width() != width || image.height() != height) {

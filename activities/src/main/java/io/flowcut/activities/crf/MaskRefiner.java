@@ -32,7 +32,7 @@ import java.util.List;
  * a time.
  */
 public final class MaskRefiner {
-    /** Bytes a pixel of the frame: the picture, its Lab, the owner of each pixel, masks and probabilities. */
+    /** Bytes a pixel of the frame: the image, its Lab, the owner of each pixel, masks and probabilities. */
     private static final long BYTES_PER_PIXEL = 48;
     /** Bytes a pixel at which masks are refined: the lattices, probabilities and labels of some masks. */
     private static final long BYTES_PER_WORKING_PIXEL = 260;

@@ -125,7 +125,7 @@ final class SimplexLocator {
     }
 
     private static FlowCutException tooSmall() {
-        return new FlowCutException(ErrorType.CONFIG, "crf: deviations are too small for a picture of this size");
+        return new FlowCutException(ErrorType.CONFIG, "crf: deviations are too small for an image of this size");
     }
 
     /** What a step along {@code axis} (0 to d) adds to the key of a vertex of remainder 0. */

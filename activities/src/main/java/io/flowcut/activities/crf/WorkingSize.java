@@ -4,11 +4,11 @@ import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
 
 /**
- * The size at which the masks of a picture are refined: its own, or one reduced until the longer side is {@code crf.maxSide}.
+ * The size at which the masks of an image are refined: its own, or one reduced until the longer side is {@code crf.maxSide}.
  *
  * @param width width in pixels, at least 1
  * @param height height in pixels, at least 1
- * @param reduced whether it is smaller than the picture
+ * @param reduced whether it is smaller than the image
  */
 record WorkingSize(int width, int height, boolean reduced) {
     static WorkingSize of(RgbImage picture, int maxSide) {
@@ -27,7 +27,7 @@ record WorkingSize(int width, int height, boolean reduced) {
         return new WorkingSize(picture.width(), picture.height(), false);
     }
 
-    /** The picture at this size: each new pixel is the mean of the area that it covers. */
+    /** The image at this size: each new pixel is the mean of the area that it covers. */
     RgbImage bring(RgbImage picture) {
         if (!reduced) {
             return picture;

@@ -1,8 +1,8 @@
 package io.flowcut.activities.features;
 
 /**
- * What tells tokens apart, for networks to which all tokens of a picture are much alike: a cut by their features as they are
- * would join all of them. What the tokens have in common is taken away. To such a network the picture of the flow says nothing
+ * What tells tokens apart, for networks to which all tokens of an image are much alike: a cut by their features as they are
+ * would join all of them. What the tokens have in common is taken away. To such a network the image of the flow says nothing
  * more than the motion against the camera does, which takes its place.
  */
 final class Distinction {

@@ -12,9 +12,9 @@ import java.nio.ByteOrder;
  * int    version, 2
  * int    rows of the token grid
  * int    columns of the token grid
- * int    D, features of the picture per token
+ * int    D, features of the image per token
  * int    E, features of the flow per token
- * half[] features of the picture, (rows * columns, D) row-major
+ * half[] features of the image, (rows * columns, D) row-major
  * half[] features of the flow, (rows * columns, E) row-major
  * half[] motion, (rows * columns)
  * </pre>

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Token features of each frame, from its picture and its flow. */
+/** Token features of each frame, from its image and its flow. */
 public final class FeaturesStep implements FrameStep<FeaturesStep.Input> {
     /** To be raised when records change although extractor and configuration do not. */
     private static final int VERSION = 2;
-    /** Bytes a pixel of a frame in work: pictures, flow as numbers of four bytes, and the planes of the descriptor. */
+    /** Bytes a pixel of a frame in work: images, flow as numbers of four bytes, and the planes of the descriptor. */
     private static final long BYTES_PER_PIXEL = 96;
 
     private final VideoInfo video;

@@ -3,7 +3,7 @@ package io.flowcut.activities.features;
 /**
  * Token features of one frame, not necessarily normalised.
  *
- * @param rgb features of the picture, (N, D) row-major with N = rows * columns in row-major grid order
+ * @param rgb features of the image, (N, D) row-major with N = rows * columns in row-major grid order
  * @param flow features of the flow, (N, E); all zero for a video of one frame
  * @param motion how surely each token moves against the camera, (N) in [0, 1]; all zero where it is not known
  */

@@ -30,23 +30,23 @@ import java.util.Optional;
 /**
  * Token features by a network, of the frame and of the colour wheel of its flow: in the paper, the keys of the last attention
  * block of a self-supervised transformer (Caron et al., Emerging Properties in Self-Supervised Vision Transformers, ICCV
- * 2021). Both go through the network in one batch, each picture once. The last frame of a video, which has flow to the
+ * 2021). Both go through the network in one batch, each image once. The last frame of a video, which has flow to the
  * earlier frame alone, is drawn with that flow reversed.
  *
- * <p>How surely a token moves, which the quality of masks asks for, is measured by {@link ResidualMotion}, or by {@link MovingTokens} for networks to which the picture of the flow says little.
+ * <p>How surely a token moves, which the quality of masks asks for, is measured by {@link ResidualMotion}, or by {@link MovingTokens} for networks to which the image of the flow says little.
  *
  * <p>Not thread-safe; holds the model, and native memory, until {@link #close()}.
  */
 public final class NetworkFeatures implements FeatureExtractor {
     /** To be raised when features change although model and configuration do not. */
     private static final int VERSION = 1;
-    /** Pictures at a time where memory would hold more. */
+    /** Images at a time where memory would hold more. */
     private static final int LARGEST_BATCH = 32;
     /** Numbers a token and dimension that are alive at a time: input, queries, keys, values and the hidden layer. */
     private static final int LIVE_NUMBERS = 14;
     /** Dimensions of an attention head in every DINO model. */
     private static final int HEAD = 64;
-    /** Class and register tokens that a transformer may give before those of the picture: DINOv3 has 5. */
+    /** Class and register tokens that a transformer may give before those of the image: DINOv3 has 5. */
     private static final int MOST_CLASS_TOKENS = 8;
 
     private final Model<TensorNetwork> model;
@@ -59,7 +59,7 @@ public final class NetworkFeatures implements FeatureExtractor {
     /**
      * @param models where the model is, of the name {@code features.model}
      * @throws FlowCutException of type MissingModel when there is no such model, of type Config when it does not take
-     *     pictures of {@code features.size}
+     *     images of {@code features.size}
      */
     public NetworkFeatures(FeaturesConfig config, ModelRuntime models) {
         this(config, models.open(config.model(), ModelCard.Kind.FEATURES, NetworkFeatures::load));
@@ -69,7 +69,7 @@ public final class NetworkFeatures implements FeatureExtractor {
         this(config, model, model.card().input());
     }
 
-    /** @param input how pictures go into the model, whatever its card says; the model is closed with this */
+    /** @param input how images go into the model, whatever its card says; the model is closed with this */
     public NetworkFeatures(FeaturesConfig config, Model<TensorNetwork> model, ModelCard.Input input) {
         this.model = model;
         try {
@@ -182,7 +182,7 @@ public final class NetworkFeatures implements FeatureExtractor {
     }
 
     /**
-     * The tokens of each picture, (N, D) row-major, from what a network gave: (B, N, D), perhaps with class tokens before
+     * The tokens of each image, (N, D) row-major, from what a network gave: (B, N, D), perhaps with class tokens before
      * them, or a grid (B, D, rows, columns). Empty when it is neither.
      */
     public static Optional<List<float[]>> tokens(Tensor output, int batch, int rows, int columns, int dimension) {

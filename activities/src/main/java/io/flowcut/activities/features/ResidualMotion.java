@@ -16,7 +16,7 @@ final class ResidualMotion {
     /** To be raised when the same frames give other values. */
     static final int VERSION = 4;
 
-    /** Picture width, in pixels, at which the noise below is given. */
+    /** Image width, in pixels, at which the noise below is given. */
     private static final double REFERENCE_WIDTH = 432;
     /** Smallest noise, in pixels at the reference width. */
     private static final double NOISE_FLOOR = 0.1;

@@ -3,19 +3,19 @@ package io.flowcut.activities.features;
 import io.flowcut.activities.video.RgbImage;
 
 /**
- * The grid of tokens that covers a picture.
+ * The grid of tokens that covers an image.
  *
- * @param fixedRows rows for every picture; 0 when the grid follows the picture's aspect
- * @param fixedColumns columns for every picture; 0 likewise
- * @param shorterSide tokens along the shorter side where the grid follows the aspect; fewer on pictures that are more than
+ * @param fixedRows rows for every image; 0 when the grid follows the image's aspect
+ * @param fixedColumns columns for every image; 0 likewise
+ * @param shorterSide tokens along the shorter side where the grid follows the aspect; fewer on images that are more than
  *     16 times as long as wide, so that no grid has more than 16 times the square of it
  */
 record TokenGrid(int fixedRows, int fixedColumns, double shorterSide) {
     private static final String FIT = "fit";
-    /** The graph over the tokens grows with their square: a picture of 4096x16 would ask for half a million of them. */
+    /** The graph over the tokens grows with their square: an image of 4096x16 would ask for half a million of them. */
     private static final double LARGEST_ASPECT = 16;
 
-    /** The grid of tokens of {@code patch} pixels on a picture of a size such as 480x848 or fit480. */
+    /** The grid of tokens of {@code patch} pixels on an image of a size such as 480x848 or fit480. */
     static TokenGrid of(String size, int patch) {
         if (size.startsWith(FIT)) {
             return new TokenGrid(0, 0, Double.parseDouble(size.substring(FIT.length())) / patch);
@@ -35,12 +35,12 @@ record TokenGrid(int fixedRows, int fixedColumns, double shorterSide) {
         return columns(picture.width(), picture.height());
     }
 
-    /** Rows for a picture of this size in pixels. */
+    /** Rows for an image of this size in pixels. */
     int rows(int width, int height) {
         return fixedRows > 0 ? fixedRows : fitted(height, width, height);
     }
 
-    /** Columns for a picture of this size in pixels. */
+    /** Columns for an image of this size in pixels. */
     int columns(int width, int height) {
         return fixedColumns > 0 ? fixedColumns : fitted(width, width, height);
     }

@@ -24,7 +24,7 @@ public final class CameraMotion {
     private static final double CONFIDENCE = 0.995;
     private static final int ROUNDS = 3;
     private static final int FEWEST_INLIERS = 20;
-    /** Picture width, in pixels, at which the tolerance is one pixel. */
+    /** Image width, in pixels, at which the tolerance is one pixel. */
     private static final double REFERENCE_WIDTH = 432;
 
     /**

@@ -14,11 +14,11 @@ import org.bytedeco.opencv.opencv_video.DISOpticalFlow;
 
 /**
  * Dense inverse search flow (Kroeger et al., Fast Optical Flow using Dense Inverse Search, ECCV 2016) by OpenCV, preset
- * medium or finer, on grey pictures. Pictures whose longer side exceeds {@code flow.maxSide} are reduced first; the field then
+ * medium or finer, on grey images. Images whose longer side exceeds {@code flow.maxSide} are reduced first; the field then
  * has the reduced size. Not thread-safe; native memory is held until {@link #close()}.
  */
 public final class DisFlow implements FlowEstimator {
-    /** OpenCV's pyramid needs this many pixels on the shorter side; smaller pictures get a border. */
+    /** OpenCV's pyramid needs this many pixels on the shorter side; smaller images get a border. */
     private static final int SMALLEST_SIDE = 16;
 
     private static final int KEPT_PICTURES = 4;
@@ -32,7 +32,7 @@ public final class DisFlow implements FlowEstimator {
     private final DISOpticalFlow estimator;
     private final Mat colour = new Mat();
     private final Mat grey = new Mat();
-    /** The pictures that were used last, the latest first: a frame is in four pairs. */
+    /** The images that were used last, the latest first: a frame is in four pairs. */
     private final Deque<Prepared> recent = new ArrayDeque<>();
 
     private record Prepared(RgbImage picture, Mat grey) {}
@@ -42,7 +42,7 @@ public final class DisFlow implements FlowEstimator {
     }
 
     /**
-     * An estimator for small pictures: it looks at full resolution, where medium stops at a half, and with patches of 4
+     * An estimator for small images: it looks at full resolution, where medium stops at a half, and with patches of 4
      * pixels, half as long as medium's. On 160x96 pixels it takes four times as long as medium.
      */
     public static DisFlow fine(FlowConfig config) {
@@ -61,19 +61,19 @@ public final class DisFlow implements FlowEstimator {
         }
     }
 
-    /** Flow between two pictures of the same size, in pixels of the (perhaps reduced) field. Their pixels must not change. */
+    /** Flow between two images of the same size, in pixels of the (perhaps reduced) field. Their pixels must not change. */
     @Override
     public FlowField estimate(RgbImage fromPicture, RgbImage toPicture) {
         int width = fromPicture.width();
         int height = fromPicture.height();
         if (toPicture.width() != width || toPicture.height() != height) {
-            throw new IllegalArgumentException("pictures of different size: " + width + "x" + height + " and "
+            throw new IllegalArgumentException("images of different size: " + width + "x" + height + " and "
                     + toPicture.width() + "x" + toPicture.height());
         }
         double scale = Math.min(1, config.maxSide() / (double) Math.max(width, height));
         int reducedWidth = Math.max(1, (int) Math.round(width * scale));
         int reducedHeight = Math.max(1, (int) Math.round(height * scale));
-        // OpenCV cuts a picture into as many stripes as it has threads, and the result depends on their number.
+        // OpenCV cuts an image into as many stripes as it has threads, and the result depends on their number.
         // Frames are worked on side by side instead.
         opencv_core.setNumThreads(1);
         Mat from = prepared(fromPicture, reducedWidth, reducedHeight);

@@ -5,7 +5,7 @@ import io.flowcut.activities.video.RgbImage;
 /**
  * Draws a flow field with the Middlebury colour wheel (Baker et al., A Database and Evaluation Methodology for Optical
  * Flow, IJCV 2011): the direction is the hue, the length relative to the field's longest vector the saturation. Same
- * rounding as torchvision's flow_to_image, so that models trained on its pictures see the same.
+ * rounding as torchvision's flow_to_image, so that models trained on its images see the same.
  */
 public final class FlowColourWheel {
     /** Steps from red to yellow, yellow to green, green to cyan, cyan to blue, blue to magenta, magenta to red. */

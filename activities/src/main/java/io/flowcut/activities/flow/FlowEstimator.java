@@ -5,13 +5,13 @@ import io.flowcut.activities.video.RgbImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Estimates dense optical flow between two pictures of the same size. */
+/** Estimates dense optical flow between two images of the same size. */
 public interface FlowEstimator extends FrameMethod {
-    /** Flow from {@code from} to {@code to}; the field may be smaller than the pictures, with vectors in its own pixels. */
+    /** Flow from {@code from} to {@code to}; the field may be smaller than the images, with vectors in its own pixels. */
     FlowField estimate(RgbImage from, RgbImage to);
 
     /**
-     * Flow of several pairs, all of whose pictures have the same size.
+     * Flow of several pairs, all of whose images have the same size.
      *
      * @return one field a pair, in order
      */

@@ -4,7 +4,7 @@ package io.flowcut.activities.flow;
  * Derives the flow back from the flow forth: a field b with {@code b(x) = -f(x + b(x))}, by the fixed-point iteration of
  * Chen et al., A simple fixed-point approach to invert a deformation field, Medical Physics 2008. Where the forward field
  * folds, as at the border of what moves, either of the motions that meet there comes out; where it leads out of the
- * picture, the vector at the nearest border counts. Not thread-safe.
+ * image, the vector at the nearest border counts. Not thread-safe.
  */
 public final class FlowInverter {
     /** Smooth fields are within 0.01 pixels by then. */

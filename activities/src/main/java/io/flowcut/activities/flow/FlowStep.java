@@ -24,7 +24,7 @@ public final class FlowStep implements FrameStep<FlowStep.Pairs> {
     /** To be raised when records change although estimator and configuration do not. */
     private static final int VERSION = 2;
     /**
-     * Bytes a pixel of a frame in work: its picture, which its neighbours hold as well, fields to both sides, what DIS
+     * Bytes a pixel of a frame in work: its image, which its neighbours hold as well, fields to both sides, what DIS
      * holds for them in native memory, and the record.
      */
     private static final long BYTES_PER_PIXEL = 64;

@@ -19,8 +19,8 @@ import java.util.Optional;
 
 /**
  * Flow by a network, such as RAFT (Teed and Deng, RAFT: Recurrent All-Pairs Field Transforms for Optical Flow, ECCV 2020).
- * Pictures whose longer side exceeds {@code flow.maxSide} are reduced first; the field then has the reduced size. A model of a
- * fixed size gets pictures of that size, and its vectors are scaled back. Not thread-safe; holds the model until {@link
+ * Images whose longer side exceeds {@code flow.maxSide} are reduced first; the field then has the reduced size. A model of a
+ * fixed size gets images of that size, and its vectors are scaled back. Not thread-safe; holds the model until {@link
  * #close()}.
  */
 public final class NetworkFlow implements FlowEstimator {
@@ -28,7 +28,7 @@ public final class NetworkFlow implements FlowEstimator {
     private static final int VERSION = 1;
     /** Pairs at a time where memory would hold more; beyond that nothing is gained. */
     private static final int LARGEST_BATCH = 16;
-    /** Bytes of RAFT's activations a pixel: 64 channels of both pictures at half size, four layers at a time. */
+    /** Bytes of RAFT's activations a pixel: 64 channels of both images at half size, four layers at a time. */
     private static final long BYTES_PER_PIXEL = 600;
     /** Side of a cell of the correlation volume in pixels. */
     private static final int CELL = 8;
@@ -50,7 +50,7 @@ public final class NetworkFlow implements FlowEstimator {
         this(config, model, model.card().input());
     }
 
-    /** @param input how pictures go into the model, whatever its card says; the model is closed with this */
+    /** @param input how images go into the model, whatever its card says; the model is closed with this */
     public NetworkFlow(FlowConfig config, Model<Graph> model, ModelCard.Input input) {
         this.config = config;
         this.model = model;
@@ -133,7 +133,7 @@ public final class NetworkFlow implements FlowEstimator {
         return batchSize(width, height).size();
     }
 
-    /** The same for all pictures, since those of a video have one size. */
+    /** The same for all images, since those of a video have one size. */
     private BatchSize batchSize(int width, int height) {
         if (batch.isEmpty()) {
             ImageSize size = fieldSize(width, height);

@@ -2,11 +2,11 @@ package io.flowcut.activities.flow;
 
 import io.flowcut.activities.video.RgbImage;
 
-/** Two pictures of the same size, the flow between which is wanted. */
+/** Two images of the same size, the flow between which is wanted. */
 public record PicturePair(RgbImage from, RgbImage to) {
     public PicturePair {
         if (from.width() != to.width() || from.height() != to.height()) {
-            throw new IllegalArgumentException("pictures of different size: " + from.width() + "x" + from.height()
+            throw new IllegalArgumentException("images of different size: " + from.width() + "x" + from.height()
                     + " and " + to.width() + "x" + to.height());
         }
     }

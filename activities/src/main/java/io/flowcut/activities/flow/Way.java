@@ -15,7 +15,7 @@ public record Way(FlowField flow, float[] trust) {
     }
 
     /**
-     * A flow, trusted as far as it stays in the picture and the opposite one leads back.
+     * A flow, trusted as far as it stays in the image and the opposite one leads back.
      *
      * @param noise square of the error that is usual where nothing moves, in pixels of the fields
      */

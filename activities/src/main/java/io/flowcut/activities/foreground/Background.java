@@ -15,17 +15,17 @@ import org.bytedeco.opencv.opencv_core.Mat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the outlines of objects by what is behind them. The camera's motion lays the pictures of a shot over each other. Where
+ * Finds the outlines of objects by what is behind them. The camera's motion lays the images of a shot over each other. Where
  * a pixel looks other than its place does while it is ground, there is an object; where it looks the same, there is ground.
  *
- * <p>How alike the pictures of a place usually are is measured as well: water and leaves look other all the time, and say
+ * <p>How alike the images of a place usually are is measured as well: water and leaves look other all the time, and say
  * little.
  */
 public final class Background {
     /** Pixels along the side of a token. */
     public static final int FINER = 4;
 
-    /** Pictures are compared with every sixth one that is at most so many frames away. */
+    /** Images are compared with every sixth one that is at most so many frames away. */
     private static final int REACH = 30;
 
     private static final int EVERY = 6;
@@ -34,7 +34,7 @@ public final class Background {
     /** OpenCV's L, in bytes, is 2.55 times as large as L. Here its square counts. */
     private static final float LIGHTNESS = 1 / (2.55f * 2.55f);
 
-    /** Share of the pictures that show a place as ground from which its appearance is known in full. */
+    /** Share of the images that show a place as ground from which its appearance is known in full. */
     private static final float KNOWN = 1 / 6f;
     /** What it adds to an object that a pixel looks other than its place, */
     private static final float OTHER = 0.9f;
@@ -52,7 +52,7 @@ public final class Background {
     private final int width;
     private final int height;
     private final List<byte[]> pictures = new ArrayList<>();
-    /** Of every sixth picture the least and the greatest values around each pixel: the camera is not known to a pixel. */
+    /** Of every sixth image the least and the greatest values around each pixel: the camera is not known to a pixel. */
     private final List<byte[]> least = new ArrayList<>();
 
     private final List<byte[]> greatest = new ArrayList<>();
@@ -84,12 +84,12 @@ public final class Background {
         return bytes;
     }
 
-    /** How alike a pixel of a frame is to a pixel of every sixth picture. */
+    /** How alike a pixel of a frame is to a pixel of every sixth image. */
     private interface Likeness {
         float of(int pixel, int key, int place);
     }
 
-    /** For each pixel the mean likeness to pictures that show its place as ground, and how surely one does, from 0 to 1. */
+    /** For each pixel the mean likeness to images that show its place as ground, and how surely one does, from 0 to 1. */
     private record Likenesses(float[] likeness, float[] known) {}
 
     /**
@@ -125,7 +125,7 @@ public final class Background {
         return changes;
     }
 
-    /** The pictures of the shot in Lab, 3 bytes a pixel. */
+    /** The images of the shot in Lab, 3 bytes a pixel. */
     List<byte[]> pictures() {
         return pictures;
     }
@@ -234,7 +234,7 @@ public final class Background {
         return off * off;
     }
 
-    /** A way in cells as one from the middle of a pixel to a place that is counted from the corner of the picture. */
+    /** A way in cells as one from the middle of a pixel to a place that is counted from the corner of the image. */
     private Homography inPixels(Homography way, FlowField grid) {
         double across = (double) width / grid.width();
         double down = (double) height / grid.height();

@@ -16,13 +16,13 @@ final class Cues {
     private static final float OBJECTNESS_FADING = 0.85f;
 
     private static final float FOUND_FADING = 0.7f;
-    /** Frames to each side whose pictures are laid over a frame: what is slow shows only in the farther ones. */
+    /** Frames to each side whose images are laid over a frame: what is slow shows only in the farther ones. */
     private static final int[] BESIDE = {1, 3};
-    /** Difference of two pictures, in levels of a channel, that counts half. */
+    /** Difference of two images, in levels of a channel, that counts half. */
     private static final float DIFFERENCE = 7;
     /** Motion in cells that noise makes. */
     private static final double NOISE = 0.05;
-    /** Levels of L, a and b that a picture has to each side of their middle, for the most part. */
+    /** Levels of L, a and b that an image has to each side of their middle, for the most part. */
     private static final float[] LEVELS = {128, 64, 64};
 
     private final ShotForeground shot;
@@ -120,7 +120,7 @@ final class Cues {
         return filter.resize(cells, grid.width(), grid.height(), 1, shot.width(), shot.height());
     }
 
-    /** The smaller and the larger difference from the pictures so far away: an object has both, the ground that it uncovers one. */
+    /** The smaller and the larger difference from the images so far away: an object has both, the ground that it uncovers one. */
     private List<float[]> differences(int frame, int away, PlaneFilter filter) {
         List<float[]> sides = new ArrayList<>();
         for (int other : new int[] {frame - away, frame + away}) {

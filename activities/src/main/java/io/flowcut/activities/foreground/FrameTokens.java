@@ -32,7 +32,7 @@ public record FrameTokens(
         {2.55f, 0}, {1, 128}, {1, 128}, {6, 0}, {127, 128}, {255, 0}, {4, 50}, {4, 50}, {20, 128}, {20, 128}, {40, 128}
     };
 
-    /** Parts along a side of a picture that has so many along its longer side. */
+    /** Parts along a side of an image that has so many along its longer side. */
     public static int along(int side, int width, int height, int longest) {
         return Math.max(1, Math.round((float) side * longest / Math.max(width, height)));
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class MotionEvidence {
     /** Frames that a cell is followed to each side. */
     private static final int REACH = 4;
-    /** Width of a picture whose pixels are the unit of what follows. */
+    /** Width of an image whose pixels are the unit of what follows. */
     private static final float REFERENCE_WIDTH = 432;
     /** Motion that noise makes, in pixels. */
     private static final double NOISE = 0.1;
@@ -240,7 +240,7 @@ public final class MotionEvidence {
         return evidence;
     }
 
-    /** The smaller of what both paths say, or what the one says that stays in the picture; in the given unit. */
+    /** The smaller of what both paths say, or what the one says that stays in the image; in the given unit. */
     private static float[] join(Path one, Path other, Function<Path, float[]> what, float unit) {
         float[] first = what.apply(one);
         float[] second = what.apply(other);

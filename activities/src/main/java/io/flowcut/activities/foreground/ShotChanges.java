@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Finds hard cuts. A frame begins a shot where the flow cannot explain it: the colours of its tokens differ from those that
- * the flow leads from, by much and by far more than between the frames around. A flash is no cut: soon after it the picture
+ * the flow leads from, by much and by far more than between the frames around. A flash is no cut: soon after it the image
  * is what it was before. Neither is a fade, whose frames differ little.
  */
 public final class ShotChanges {
@@ -21,7 +21,7 @@ public final class ShotChanges {
     private static final int REACH = 3;
 
     private final List<Double> differences = new ArrayList<>();
-    /** Frames that begin a shot as far as the pictures tell. */
+    /** Frames that begin a shot as far as the images tell. */
     private final List<Integer> candidates = new ArrayList<>();
 
     private final Deque<FrameTokens> window = new ArrayDeque<>();

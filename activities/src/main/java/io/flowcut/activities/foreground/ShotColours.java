@@ -9,7 +9,7 @@ final class ShotColours {
     private static final int STEPS = 16;
 
     private static final int BINS = STEPS * STEPS * STEPS;
-    /** Levels of a step of a and of b, which most pictures use few of. */
+    /** Levels of a step of a and of b, which most images use few of. */
     private static final int CHROMA = 6;
     /** Frames to each side whose colours count. */
     private static final int REACH = 8;

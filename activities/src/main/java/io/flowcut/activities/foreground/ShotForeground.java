@@ -17,7 +17,7 @@ public record ShotForeground(
     /**
      * Looks at a shot.
      *
-     * @param background has its pictures
+     * @param background has its images
      * @return empty where nothing moves
      */
     public static Optional<ShotForeground> of(

@@ -22,13 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** The {@linkplain FrameTokens tokens} of each frame, from its picture, those beside it and its flow. */
+/** The {@linkplain FrameTokens tokens} of each frame, from its image, those beside it and its flow. */
 public final class TokensStep implements FrameStep<TokensStep.Input> {
     private static final int VERSION = 6;
-    /** Bytes a pixel of a frame in work: pictures that its neighbours hold as well, and planes at the size of the flow. */
+    /** Bytes a pixel of a frame in work: images that its neighbours hold as well, and planes at the size of the flow. */
     private static final long BYTES_PER_PIXEL = 48;
 
-    /** Differences of pictures are smoothed by this many pixels of a picture 432 wide. */
+    /** Differences of images are smoothed by this many pixels of an image 432 wide. */
     private static final double SMOOTHING = 1.5 / 432;
     /** Differences, in levels of a channel, that noise makes. */
     private static final float PICTURE_NOISE = 2;

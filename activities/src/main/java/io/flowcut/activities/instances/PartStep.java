@@ -32,7 +32,7 @@ final class PartStep implements FrameStep<PartStep.Input> {
     private final Fusion fusion;
     private int next;
 
-    /** A part, with its pictures as its background sees them. */
+    /** A part, with its images as its background sees them. */
     record Input(List<FlowPair> flows, List<FrameTokens> tokens, Background background) {}
 
     /** @param parts in order, without holes */

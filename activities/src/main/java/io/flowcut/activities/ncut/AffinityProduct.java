@@ -11,7 +11,7 @@ import org.bytedeco.openblas.global.openblas_nolapack;
  * summed from the first feature to the last by fused multiply-adds.
  *
  * <p>OpenBLAS multiplies tiles of the upper triangle, which are turned into bits while they are in the cache. It adds in an
- * order that depends on the processor. A sum of K products of 32-bit floats is off by at most K 2^-24 times the sum of their
+ * order that depends on the CPU. A sum of K products of 32-bit floats is off by at most K 2^-24 times the sum of their
  * magnitudes, whatever the order (Higham, Accuracy and Stability of Numerical Algorithms, 3.1), and that is at most 1 for
  * rows of unit length. So only affinities within twice that of tau can fall on another side of it. These pairs, some in ten
  * thousand, are computed again in the order above.

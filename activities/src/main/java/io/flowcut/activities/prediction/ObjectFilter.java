@@ -30,7 +30,7 @@ final class ObjectFilter {
     /** Share of the whole that its two parts must cover together. */
     private static final double COVERED = 0.75;
 
-    /** Share of the picture that a mask must reach in one frame at least. */
+    /** Share of the image that a mask must reach in one frame at least. */
     private static final double LEAST_AREA = 0.0005;
 
     private final double minScore;

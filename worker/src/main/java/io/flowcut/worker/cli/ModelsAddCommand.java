@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "Bring a model into the cache: one of the Hugging Face hub by its name, a model folder, a TorchScript .pt or an"
                     + " .onnx.",
             "",
-            "The model's golden pairs are run first. Then it is tried as flowcut label will use it: flow on a picture that"
+            "The model's golden pairs are run first. Then it is tried as flowcut label will use it: flow on an image that"
                     + " moves by known amounts, features on a textured one. One that is refused leaves the cache as it"
                     + " was.",
             "",
@@ -113,7 +113,7 @@ final class ModelsAddCommand extends BaseCommand {
         ModelsCommand.print(out, about.name(), added.comparisons(), added.finding());
         Optional<ImageSize> fixed = about.input().fixedSize();
         fixed.ifPresent(size -> out.printf(
-                "%s: its graph has a fixed input size: it takes pictures of %s alone%s%n",
+                "%s: its graph has a fixed input size: it takes images of %s alone%s%n",
                 about.name(), size, about.patch() > 0 ? " (--set features.size=" + size + ")" : ""));
         if (about.origin().unverified()) {
             out.printf("%s: unverified: no digest vouches for it%n", about.name());

@@ -33,7 +33,7 @@ final class MaskPrompts {
 
     private final BinaryMask mask;
 
-    /** @param mask of the size of SAM's planes, whatever the shape of the picture */
+    /** @param mask of the size of SAM's planes, whatever the shape of the image */
     MaskPrompts(Rle mask) {
         this.mask = mask.decode();
     }

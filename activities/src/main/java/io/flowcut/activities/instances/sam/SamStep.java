@@ -23,7 +23,7 @@ public final class SamStep {
     /** To be raised whenever the same masks and frames give another result. */
     private static final int VERSION = 5;
 
-    /** Pixels that pictures are reduced to, for all those of a shot are in memory. */
+    /** Pixels that images are reduced to, for all those of a shot are in memory. */
     private static final double MOST_PIXELS = 1024 * 576;
 
     /** Memory for the crops and memories that SAM keeps, and for the flow of a span. */

@@ -6,7 +6,7 @@ import io.flowcut.activities.video.RgbImage;
 import java.util.List;
 
 /**
- * Frames in a row without a cut, with what FlowCut found in them. Masks have the size of the pictures.
+ * Frames in a row without a cut, with what FlowCut found in them. Masks have the size of the images.
  *
  * @param first the first frame's place in its video
  * @param masks of each frame

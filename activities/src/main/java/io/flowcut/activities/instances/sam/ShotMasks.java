@@ -36,7 +36,7 @@ final class ShotMasks {
                 segmenter, new Crops(width, height), shot.pictures().size());
     }
 
-    /** The masks of each frame, at the size of the pictures. */
+    /** The masks of each frame, at the size of the images. */
     List<List<FrameMask>> process() {
         List<ObjectTracker.Found> objects =
                 follower.process(shot.tracks().stream().map(PromptTrack::of).toList());

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /**
  * DINOv2 (Oquab et al., DINOv2: Learning Robust Visual Features without Supervision, 2024): a vision transformer that learned
- * from pictures alone. Weights have the names that they have on the Hugging Face hub.
+ * from images alone. Weights have the names that they have on the Hugging Face hub.
  */
 final class Dinov2 extends Layer {
     private static final Start NOTHING = Start.constant(0);
@@ -64,7 +64,7 @@ final class Dinov2 extends Layer {
         last = part("layernorm", new LayerNormalization(width, epsilon));
     }
 
-    /** A token for the whole picture, then one for each patch: attention, then two layers. */
+    /** A token for the whole image, then one for each patch: attention, then two layers. */
     private static final class Block extends Layer {
         private final LayerNormalization before;
         private final Dense queries;
@@ -100,7 +100,7 @@ final class Dinov2 extends Layer {
             return new Dense(in, out, NOTHING, NOTHING);
         }
 
-        /** @param tokens of all pictures (B * N, C): in one long list, products are faster and add the shift as well */
+        /** @param tokens of all images (B * N, C): in one long list, products are faster and add the shift as well */
         NDArray apply(Pass pass, NDArray tokens, long batch) {
             NDArray x =
                     tokens.add(attend(pass, before.apply(pass, tokens), batch).mul(pass.exact(attentionScale)));
@@ -135,7 +135,7 @@ final class Dinov2 extends Layer {
      * The features of the patches.
      *
      * @param pictures (B, 3, H, W), normalised; H and W are multiples of the patch
-     * @return (B, tokens, features), the token of the whole picture first
+     * @return (B, tokens, features), the token of the whole image first
      */
     NDArray process(Pass pass, NDArray pictures) {
         long batch = pictures.getShape().get(0);

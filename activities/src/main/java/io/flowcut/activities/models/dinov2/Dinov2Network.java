@@ -32,7 +32,7 @@ public final class Dinov2Network implements TensorNetwork {
      *
      * @param manager of the device that it shall run on; closed with it
      * @param weights model.safetensors, with config.json beside it
-     * @param atATime pictures that are computed side by side, each on one processor; 1 = the engine divides its work, as on a
+     * @param atATime images that are computed side by side, each on one core; 1 = the engine divides its work, as on a
      *     GPU
      * @throws FlowCutException of type BadInput when they do not belong together, or are of another kind of network
      */

@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Computes the pictures of a batch side by side, each on one processor. The threads that an engine puts on one picture wait for
- * each other after every product, most of all where another program uses a processor.
+ * Computes the images of a batch side by side, each on one core. The threads that an engine puts on one image wait for
+ * each other after every product, most of all where another program uses a core.
  */
 final class SideBySide implements AutoCloseable {
     private final ThreadPoolExecutor threads;
 
-    /** @param count pictures at a time */
+    /** @param count images at a time */
     SideBySide(int count) {
         CountDownLatch started = new CountDownLatch(count);
         threads = new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
@@ -31,7 +31,7 @@ final class SideBySide implements AutoCloseable {
                         started.countDown();
                         work.run();
                     },
-                    "flowcut-picture");
+                    "flowcut-image");
             thread.setDaemon(true);
             return thread;
         });
@@ -69,7 +69,7 @@ final class SideBySide implements AutoCloseable {
             return joined(results);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted between pictures", e);
+            throw new IllegalStateException("interrupted between images", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
         }

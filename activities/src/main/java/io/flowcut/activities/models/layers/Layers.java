@@ -105,13 +105,13 @@ public final class Layers {
         }
     }
 
-    /** Normalises channels of pictures: (N, C, H, W) to the same. */
+    /** Normalises channels of images: (N, C, H, W) to the same. */
     public abstract static class Normalization extends Layer {
         public abstract NDArray apply(Pass pass, NDArray input);
     }
 
     /**
-     * Mean 0 and variance 1 over groups of channels of each picture, then scaled and shifted per channel (Wu and He 2018).
+     * Mean 0 and variance 1 over groups of channels of each image, then scaled and shifted per channel (Wu and He 2018).
      * It does not depend on the batch. DJL has none; it is a layer normalisation in which each group is a row.
      */
     public static final class GroupNormalization extends Normalization {

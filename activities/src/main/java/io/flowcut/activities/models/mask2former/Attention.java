@@ -58,7 +58,7 @@ final class Attention extends Layer {
     }
 
     /**
-     * Where the tokens of a clip stand, as sines and cosines of their places in the picture and in the clip (Carion et al.
+     * Where the tokens of a clip stand, as sines and cosines of their places in the image and in the clip (Carion et al.
      * 2020; in time as in Mask2Former for video): half of the channels tell the row, half the column, and all of them the
      * frame.
      *

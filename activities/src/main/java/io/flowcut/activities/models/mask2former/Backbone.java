@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * The residual network that allDescriptors at each frame: pictures (N, 3, H, W) to features at strides 2, 4, 8, 16 and 32. Weights
+ * The residual network that allDescriptors at each frame: images (N, 3, H, W) to features at strides 2, 4, 8, 16 and 32. Weights
  * are named as in torchvision. With motion, a second first convolution sees the motion of each frame, and its result is
  * added to that of the first. With the descriptors, what a vision transformer sees is added at stride 4.
  */
 final class Backbone extends Layer {
     /** Layouts of the backbone: residual networks of four stages (He et al. 2016). */
     enum Kind {
-        /** One plain block a stage, half as wide as ResNet-18: for a processor. */
+        /** One plain block a stage, half as wide as ResNet-18: for a core. */
         TINY(32, List.of(1, 1, 1, 1), false),
         RESNET18(64, List.of(2, 2, 2, 2), false),
         /** torchvision's resnet50. */

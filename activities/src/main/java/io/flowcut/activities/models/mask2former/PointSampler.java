@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Values of many pictures at points between their pixels, with gradients to the pictures: torch's grid_sample, bilinear
+ * Values of many images at points between their pixels, with gradients to the images: torch's grid_sample, bilinear
  * with zeros outside and without aligned corners, as index arithmetic. DJL has no grid_sample.
  */
 public final class PointSampler {
@@ -29,8 +29,8 @@ public final class PointSampler {
     /**
      * Samples.
      *
-     * @param pictures all pictures in one row of numbers
-     * @param offsets INT64, where in that row the picture of a point begins; its shape and that of the points must
+     * @param pictures all images in one row of numbers
+     * @param offsets INT64, where in that row the image of a point begins; its shape and that of the points must
      *     broadcast
      * @return the values, of the broadcast shape
      */
@@ -50,12 +50,12 @@ public final class PointSampler {
     /**
      * One pixel beside each point.
      *
-     * @param index row-major index into the picture, INT64
+     * @param index row-major index into the image, INT64
      * @param share its share in the value at the point; 0 where it lies outside
      */
     record Corner(NDArray index, NDArray share) {}
 
-    /** The four pixels around each point of a picture of at most 2^24 pixels. */
+    /** The four pixels around each point of an image of at most 2^24 pixels. */
     static List<Corner> corners(NDArray x, NDArray y, long height, long width) {
         NDArray column = EngineArrays.scale(x, (double) width).sub(0.5);
         NDArray row = EngineArrays.scale(y, (double) height).sub(0.5);

@@ -3,7 +3,7 @@ package io.flowcut.activities.models.mask2former;
 import java.util.Arrays;
 
 /**
- * Resizes pictures of bytes, each side by itself: by the mean of what a pixel covers where they become smaller, by linear
+ * Resizes images of bytes, each side by itself: by the mean of what a pixel covers where they become smaller, by linear
  * interpolation where they become larger. Working memory is kept; not thread-safe.
  */
 public final class Resampler {
@@ -14,7 +14,7 @@ public final class Resampler {
     private final float[] sum;
     private float[] rows = new float[0];
 
-    /** Makes whole pictures larger or smaller. */
+    /** Makes whole images larger or smaller. */
     public Resampler(int sourceWidth, int sourceHeight, int width, int height, int channels) {
         this(
                 AxisTaps.of(sourceWidth, width, 0, sourceWidth, false),
@@ -35,7 +35,7 @@ public final class Resampler {
         sum = new float[across.length() * channels];
     }
 
-    /** Resizes a whole picture: rows from the top, {@code channels} unsigned bytes a pixel. */
+    /** Resizes a whole image: rows from the top, {@code channels} unsigned bytes a pixel. */
     public byte[] process(byte[] source) {
         byte[] target = new byte[sum.length * down.length()];
         process(source, target, 0, (byte) 0);
@@ -43,7 +43,7 @@ public final class Resampler {
     }
 
     /**
-     * Resizes a picture or a part of it.
+     * Resizes an image or a part of it.
      *
      * @param offset where it begins in the target
      * @param fill value of what lies beyond the source
@@ -106,7 +106,7 @@ public final class Resampler {
     }
 
     /**
-     * How the pixels along one axis of a picture come from those of another: pixel i of the result covers an interval of
+     * How the pixels along one axis of an image come from those of another: pixel i of the result covers an interval of
      * the source, and is the mean over it where that is at least a pixel long, or interpolated at its middle where it is
      * shorter. What lies beyond the source has no taps.
      */

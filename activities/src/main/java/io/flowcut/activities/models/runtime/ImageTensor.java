@@ -9,7 +9,7 @@ import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.Size;
 
-/** Makes the input of a network of pictures: resized, normalised as its card says, and padded. Thread-safe. */
+/** Makes the input of a network of images: resized, normalised as its card says, and padded. Thread-safe. */
 public final class ImageTensor {
     private static final int CHANNELS = 3;
     private static final int LEVELS = 256;
@@ -31,7 +31,7 @@ public final class ImageTensor {
     }
 
     /**
-     * A batch of pictures.
+     * A batch of images.
      *
      * @param pictures at least one
      * @param height height in pixels that they are resized to
@@ -72,7 +72,7 @@ public final class ImageTensor {
         }
     }
 
-    /** Pixels of the resized picture: area means where it shrinks, bicubic where it grows. */
+    /** Pixels of the resized image: area means where it shrinks, bicubic where it grows. */
     private static byte[] resized(RgbImage picture, int height, int width) {
         if (picture.height() == height && picture.width() == width) {
             return picture.pixels();

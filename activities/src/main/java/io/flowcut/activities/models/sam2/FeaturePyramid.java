@@ -20,7 +20,7 @@ final class FeaturePyramid extends Layer {
 
     private final Set<Integer> summed = new HashSet<>();
 
-    /** @param config the part of config.json that is about the encoder of pictures */
+    /** @param config the part of config.json that is about the encoder of images */
     FeaturePyramid(JsonNode config) {
         JsonNode channels = config.path("backbone_channel_list");
         for (int i = 0; i < channels.size(); i++) {

@@ -111,7 +111,7 @@ final class HieraBackbone extends Layer {
         return places(pass, height, width).add(seen.transpose(1, 2, 0));
     }
 
-    /** Where a token lies in the picture, and where in its window: (height, width, C). */
+    /** Where a token lies in the image, and where in its window: (height, width, C). */
     private NDArray places(Pass pass, long height, long width) {
         NDArray learned = pass.exact(places).squeeze(0).transpose(1, 2, 0);
         long channels = learned.getShape().get(2);

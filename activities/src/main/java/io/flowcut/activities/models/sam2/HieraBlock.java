@@ -11,7 +11,7 @@ import io.flowcut.activities.models.layers.Pass;
 import java.util.Optional;
 
 /**
- * A block of Hiera: attention within windows or over the whole picture, then two layers for each token. The first block of a
+ * A block of Hiera: attention within windows or over the whole image, then two layers for each token. The first block of a
  * stage may halve height and width, by pooling what asks.
  */
 final class HieraBlock extends Layer {
@@ -32,7 +32,7 @@ final class HieraBlock extends Layer {
      *
      * @param in channels that come in
      * @param out channels that go out
-     * @param window height and width of a window; 0 for the whole picture
+     * @param window height and width of a window; 0 for the whole image
      * @param halves whether height and width are halved
      */
     record Form(int in, int out, int heads, int window, boolean halves) {}

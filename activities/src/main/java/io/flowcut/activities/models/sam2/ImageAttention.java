@@ -8,8 +8,8 @@ import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 
 /**
- * Attention between the few tokens of a prompt and the thousands of a picture, in either direction. Its four linear maps are
- * all applied on the side of the prompt, which is the same by the rules of products and a fraction of the work: the picture
+ * Attention between the few tokens of a prompt and the thousands of an image, in either direction. Its four linear maps are
+ * all applied on the side of the prompt, which is the same by the rules of products and a fraction of the work: the image
  * itself is never mapped.
  */
 final class ImageAttention extends Layer {
@@ -43,16 +43,16 @@ final class ImageAttention extends Layer {
     }
 
     /**
-     * The prompts look at the picture.
+     * The prompts look at the image.
      *
      * @param tokens (N, T, C)
-     * @param placed (N, P, C), or (1, P, C) when all prompts look at the same: the picture with its places
+     * @param placed (N, P, C), or (1, P, C) when all prompts look at the same: the image with its places
      * @param picture the same without places
      * @return (N, T, C)
      */
     NDArray look(Pass pass, NDArray tokens, NDArray placed, NDArray picture) {
         NDArray asked = heads(pass, tokens, queries, queryShift);
-        // What the keys' shift adds is the same for all of the picture, so it changes nothing.
+        // What the keys' shift adds is the same for all of the image, so it changes nothing.
         NDArray shares = compare(asked.matMul(split(pass, keys)), placed).softmax(3);
         NDArray seen = meet(shares, picture);
         NDArray mapped = seen.matMul(split(pass, values).swapAxes(1, 2)).add(shift(pass, valueShift));
@@ -60,11 +60,11 @@ final class ImageAttention extends Layer {
     }
 
     /**
-     * The picture looks at the prompts.
+     * The image looks at the prompts.
      *
      * @param tokens (N, T, C) with their places
      * @param plain the same without places
-     * @param placed (N, P, C) or (1, P, C), the picture with its places
+     * @param placed (N, P, C) or (1, P, C), the image with its places
      * @return (N, P, C)
      */
     NDArray spread(Pass pass, NDArray tokens, NDArray plain, NDArray placed) {

@@ -5,7 +5,7 @@ import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
 
-/** A picture as the network sees it. */
+/** An image as the network sees it. */
 public final class ImageEmbedding {
     private final Tensor coarse;
     private final Tensor middle;
@@ -19,7 +19,7 @@ public final class ImageEmbedding {
      * @param fine (16 tokens, still fewer channels)
      */
     record Features(NDArray coarse, NDArray middle, NDArray fine) {
-        /** Height and width of the coarse picture. */
+        /** Height and width of the coarse image. */
         int side() {
             return (int) Math.round(Math.sqrt((double) coarse.getShape().get(0)));
         }

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Draws masks from a picture and prompts (Kirillov et al. 2023), with the finer levels of the picture (Ravi et al., SAM 2:
+ * Draws masks from an image and prompts (Kirillov et al. 2023), with the finer levels of the image (Ravi et al., SAM 2:
  * Segment Anything in Images and Videos, 2024). The mask for prompts that leave nothing open is not drawn.
  */
 final class MaskDecoder extends Layer {
@@ -78,7 +78,7 @@ final class MaskDecoder extends Layer {
         objectScore = part("pred_obj_score_head", new Perceptron(width, width, 1, 3));
     }
 
-    /** What it takes from the middle level of a picture. */
+    /** What it takes from the middle level of an image. */
     Pointwise middle() {
         return middle;
     }
@@ -91,9 +91,9 @@ final class MaskDecoder extends Layer {
     /**
      * Draws the masks of prompts.
      *
-     * @param places (P, C), where each token of the picture lies
+     * @param places (P, C), where each token of the image lies
      * @param prompts their tokens (N, T, C)
-     * @param known what their masks add to the picture, (N, P, C) or (1, 1, C)
+     * @param known what their masks add to the image, (N, P, C) or (1, 1, C)
      */
     Drawn process(Pass pass, Features picture, NDArray places, NDArray prompts, NDArray known) {
         long count = prompts.getShape().get(0);

@@ -13,7 +13,7 @@ import io.flowcut.activities.models.sam2.ImageEmbedding.Features;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lets the tokens of a picture look at what is remembered of an object, so that they show where it is (Ravi et al. 2024). */
+/** Lets the tokens of an image look at what is remembered of an object, so that they show where it is (Ravi et al. 2024). */
 final class MemoryAttention extends Layer {
     /** What the places of tokens count beside what they show. */
     private static final double PLACES = 0.1;
@@ -23,7 +23,7 @@ final class MemoryAttention extends Layer {
     private final int width;
 
     /**
-     * Tokens that are looked at: those of whole pictures first, then those without a place.
+     * Tokens that are looked at: those of whole images first, then those without a place.
      *
      * @param keys the values, and when and where each was seen
      */
@@ -113,7 +113,7 @@ final class MemoryAttention extends Layer {
         }
     }
 
-    /** The coarse picture, with the object marked in it. */
+    /** The coarse image, with the object marked in it. */
     NDArray process(Pass pass, Features picture, Remembered memory) {
         NDArray angles = SineEncoding.turns(pass, picture.side(), width);
         NDArray placed = angles.tile(new long[] {memory.pictures(), 1});

@@ -14,7 +14,7 @@ import io.flowcut.activities.models.layers.Pass;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Joins a picture and the mask of an object in it to the tokens of a {@link Memory} (Ravi et al. 2024). */
+/** Joins an image and the mask of an object in it to the tokens of a {@link Memory} (Ravi et al. 2024). */
 final class MemoryEncoder extends Layer {
     private static final Start NOTHING = Start.constant(0);
     private static final double EPSILON = 1e-6;
@@ -103,7 +103,7 @@ final class MemoryEncoder extends Layer {
      * Makes the tokens.
      *
      * @param picture (tokens, C)
-     * @param mask (1, H, W, 1) at the size of the picture, from 0 to 1
+     * @param mask (1, H, W, 1) at the size of the image, from 0 to 1
      */
     NDArray process(Pass pass, NDArray picture, NDArray mask) {
         NDArray x = mask.mul((float) scale).add((float) shift);

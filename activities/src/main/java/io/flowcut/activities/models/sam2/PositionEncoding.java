@@ -17,7 +17,7 @@ final class PositionEncoding extends Layer {
     /**
      * Encodes points.
      *
-     * @param points x and y of each, from 0 to 1 over the picture
+     * @param points x and y of each, from 0 to 1 over the image
      * @return (points, channels)
      */
     NDArray apply(Pass pass, float[] points) {
@@ -30,7 +30,7 @@ final class PositionEncoding extends Layer {
         return angles.sin().concat(angles.cos(), 1);
     }
 
-    /** Encodes the middles of the tokens of a picture, row by row. */
+    /** Encodes the middles of the tokens of an image, row by row. */
     NDArray grid(Pass pass, int side) {
         float[] points = new float[2 * side * side];
         for (int i = 0; i < side * side; i++) {

@@ -3,7 +3,7 @@ package io.flowcut.activities.models.sam2;
 /**
  * Says which object is meant.
  *
- * @param points x and y of each point in turn, in pixels of the picture that the network sees
+ * @param points x and y of each point in turn, in pixels of the image that the network sees
  * @param labels one for each point: {@link #ON}, {@link #OFF}, or {@link #TOP_LEFT} and then {@link #BOTTOM_RIGHT} of a box,
  *     after all other points
  */

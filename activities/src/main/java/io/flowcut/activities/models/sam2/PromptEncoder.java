@@ -33,7 +33,7 @@ final class PromptEncoder extends Layer {
     /**
      * The tokens of a prompt.
      *
-     * @param side height and width of the picture
+     * @param side height and width of the image
      * @return (1, tokens, channels)
      */
     NDArray tokens(Pass pass, Prompt prompt, int side) {
@@ -55,7 +55,7 @@ final class PromptEncoder extends Layer {
         return places.apply(pass, at).add(kind).concat(end).expandDims(0);
     }
 
-    /** What tells the picture that a prompt has no mask: (1, 1, channels). */
+    /** What tells the image that a prompt has no mask: (1, 1, channels). */
     NDArray noMask(Pass pass) {
         return pass.exact(noMask).reshape(1, 1, width);
     }

@@ -4,7 +4,7 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.types.Shape;
 
 /**
- * The order in which masks are drawn: each token of the coarse picture becomes four pixels, each of them four finer ones, and
+ * The order in which masks are drawn: each token of the coarse image becomes four pixels, each of them four finer ones, and
  * those of one token stay together. Convolutions of 2x2 pixels that do not overlap are plain matrix products then, forward
  * and transposed, and nothing moves until the mask is done.
  */

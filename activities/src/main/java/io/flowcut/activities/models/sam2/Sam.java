@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /**
  * SAM 2.1 (Ravi et al., SAM 2: Segment Anything in Images and Videos, 2024): draws the outline of what points or a box mean,
- * and finds the same object in other pictures. Computed from the weights that its authors published. Not thread-safe.
+ * and finds the same object in other images. Computed from the weights that its authors published. Not thread-safe.
  */
 public final class Sam implements AutoCloseable {
     private static final Prompt NO_PROMPT = new Prompt(new float[0], new int[0]);
@@ -58,7 +58,7 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Looks at a picture, which takes far longer than to draw masks in it.
+     * Looks at an image, which takes far longer than to draw masks in it.
      *
      * @param picture (1, 3, S, S) with a multiple of 32 for S, less the mean and divided by the deviation of ImageNet
      */
@@ -66,27 +66,27 @@ public final class Sam implements AutoCloseable {
         int length = picture.length(picture.shape().length - 1);
         if (length % (2 * SamNetwork.TOKEN) != 0
                 || !Arrays.equals(picture.shape(), new long[] {1, 3, length, length})) {
-            throw new IllegalArgumentException("a picture of the shape " + picture);
+            throw new IllegalArgumentException("an image of the shape " + picture);
         }
         return compute(pass -> new ImageEmbedding(network.see(pass, pass.constant(picture))));
     }
 
-    /** What a prompt may mean in a picture. */
+    /** What a prompt may mean in an image. */
     public List<Proposal> propose(ImageEmbedding seen, Prompt prompt) {
         return compute(pass -> network.draw(pass, network.unknown(pass, seen.in(pass)), prompt));
     }
 
-    /** Remembers an object as it is in a picture. */
+    /** Remembers an object as it is in an image. */
     public Memory remember(ImageEmbedding seen, Proposal object) {
         return compute(pass -> new Memory(
                 EngineArrays.tensor(network.remember(pass, seen.in(pass), object.logits())), object.pointer()));
     }
 
     /**
-     * Where an object may be in a picture.
+     * Where an object may be in an image.
      *
-     * @param shown of the picture that says which object is meant
-     * @param recent of up to six pictures that it was followed through, the nearest first
+     * @param shown of the image that says which object is meant
+     * @param recent of up to six images that it was followed through, the nearest first
      */
     public List<Proposal> follow(ImageEmbedding seen, Memory shown, List<Memory> recent) {
         return compute(pass -> network.draw(pass, network.knowing(pass, seen.in(pass), shown, recent), NO_PROMPT));

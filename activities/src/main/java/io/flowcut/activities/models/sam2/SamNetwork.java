@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /** The parts of SAM 2. Weights have the names that they have on the Hugging Face hub. */
 final class SamNetwork extends Layer {
-    /** Pixels along the side of a token of the coarse picture. */
+    /** Pixels along the side of a token of the coarse image. */
     static final int TOKEN = 16;
 
     private final HieraBackbone backbone;
@@ -31,7 +31,7 @@ final class SamNetwork extends Layer {
     private final MemoryAttention attention;
     private final Perceptron pointers;
 
-    /** What tells a memory's age: of the last picture first, of the one that the object was shown in last. */
+    /** What tells a memory's age: of the last image first, of the one that the object was shown in last. */
     private final Parameter ages;
 
     private final Dense pointerAges;
@@ -74,12 +74,12 @@ final class SamNetwork extends Layer {
                 Quarters.twice(fine).squeeze(0));
     }
 
-    /** A picture of which nothing is known before it is prompted. */
+    /** An image of which nothing is known before it is prompted. */
     Features unknown(Pass pass, Features picture) {
         return picture.withCoarse(picture.coarse().add(pass.exact(noMemory).squeeze(0)));
     }
 
-    /** A picture in which an object is looked for; see {@link Sam#follow}. */
+    /** An image in which an object is looked for; see {@link Sam#follow}. */
     Features knowing(Pass pass, Features picture, Memory shown, List<Memory> recent) {
         NDList values = new NDList();
         NDList marks = new NDList();
@@ -87,7 +87,7 @@ final class SamNetwork extends Layer {
         NDArray where = SineEncoding.places(pass, picture.side(), channels);
         for (int age = 0; age <= recent.size(); age++) {
             Memory memory = age == 0 ? shown : recent.get(age - 1);
-            // The tokens of all pictures stand before all pointers.
+            // The tokens of all images stand before all pointers.
             values.add(age, pass.constant(memory.tokens()));
             marks.add(age, where.add(pass.exact(ages).get(age - 1).squeeze(0)));
             int width = memory.pointer().length;

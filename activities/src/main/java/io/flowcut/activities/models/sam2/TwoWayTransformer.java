@@ -11,14 +11,14 @@ import io.flowcut.activities.models.layers.Pass;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lets a prompt and the picture learn of each other, in turns (Kirillov et al. 2023, appendix A). */
+/** Lets a prompt and the image learn of each other, in turns (Kirillov et al. 2023, appendix A). */
 final class TwoWayTransformer extends Layer {
     private final List<Block> blocks = new ArrayList<>();
     private final ImageAttention lastLook;
     private final LayerNormalization last;
 
     /**
-     * What the prompts and the picture know.
+     * What the prompts and the image know.
      *
      * @param tokens (N, T, C)
      * @param picture (N, P, C), or (1, P, C) as long as it is the same for all prompts
@@ -39,7 +39,7 @@ final class TwoWayTransformer extends Layer {
         last = part("layer_norm_final_attn", new LayerNormalization(width));
     }
 
-    /** The prompt's tokens look at each other, then at the picture; then the picture looks at them. */
+    /** The prompt's tokens look at each other, then at the image; then the image looks at them. */
     private static final class Block extends Layer {
         private final TokenAttention among;
         private final LayerNormalization afterAmong;
@@ -113,7 +113,7 @@ final class TwoWayTransformer extends Layer {
         }
     }
 
-    /** @param places (P, C), where each part of the picture lies */
+    /** @param places (P, C), where each part of the image lies */
     Both process(Pass pass, Both start, NDArray places) {
         Both both = start;
         for (Block block : blocks) {

@@ -2,12 +2,12 @@ package io.flowcut.activities.models.store;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 
-/** Size of a picture in pixels, each way at least 1; [height, width] in JSON. */
+/** Size of an image in pixels, each way at least 1; [height, width] in JSON. */
 @JsonFormat(shape = JsonFormat.Shape.ARRAY)
 public record ImageSize(int height, int width) {
     public ImageSize {
         if (height < 1 || width < 1) {
-            throw new IllegalArgumentException("a picture of " + height + "x" + width + " pixels");
+            throw new IllegalArgumentException("an image of " + height + "x" + width + " pixels");
         }
     }
 

@@ -55,7 +55,7 @@ public record ModelCard(
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .enable(SerializationFeature.INDENT_OUTPUT)
             .build();
-    /** What a card need not say: pictures go in as numbers from 0 to 1. */
+    /** What a card need not say: images go in as numbers from 0 to 1. */
     private static final String DEFAULTS = """
             {"schema": 1, "architecture": "unknown", "source": "unknown", "licence": "unknown", "precision": "fp32",
              "mean": [0, 0, 0], "std": [1, 1, 1], "goldens": []}""";
@@ -180,16 +180,16 @@ public record ModelCard(
 
     /** What a model computes. */
     public enum Kind {
-        /** Two pictures (B, 3, H, W) in, flow (B, 2, H, W) in pixels from the first to the second out. */
+        /** Two images (B, 3, H, W) in, flow (B, 2, H, W) in pixels from the first to the second out. */
         FLOW,
-        /** A picture (B, 3, H, W) in; token features (B, N, D) in row-major order of the grid, or (B, D, h, w), out. */
+        /** An image (B, 3, H, W) in; token features (B, N, D) in row-major order of the grid, or (B, D, h, w), out. */
         FEATURES,
         /** An image and prompts for an object in; its mask out. */
         OUTLINE,
         /** The cues of a frame (1, 16, H, W) in, its foreground (1, 1, H, W) out. Only the shipped one is used. */
         FUSION;
 
-        /** Pictures that a model takes at a time. */
+        /** Images that a model takes at a time. */
         public int pictures() {
             return this == FLOW ? 2 : 1;
         }
@@ -240,15 +240,15 @@ public record ModelCard(
     }
 
     /**
-     * What a model takes: float32 pictures (B, 3, H, W), red first, of any size that is a multiple of {@code multiple}
+     * What a model takes: float32 images (B, 3, H, W), red first, of any size that is a multiple of {@code multiple}
      * unless a fixed size is given. A grey level v in [0, 255] of channel c goes in as {@code (v / 255 - mean[c]) /
      * std[c]}; a mean and deviation of 0.5 thus give [-1, 1].
      *
-     * @param mean one number a channel, of pictures scaled to [0, 1]
+     * @param mean one number a channel, of images scaled to [0, 1]
      * @param std one number a channel, not 0
      * @param multiple H and W must be multiples of this, at most 1024; 1 when the model pads by itself
      * @param fixedSize the only size that the model takes, when it takes only one; at most 8192 each way. Such a model gets
-     *     one picture, or one pair, at a time
+     *     one image, or one pair, at a time
      */
     public record Input(
             @JsonProperty(required = true) List<Double> mean,
@@ -259,7 +259,7 @@ public record ModelCard(
         public static final List<Double> IMAGENET_MEAN = List.of(0.485, 0.456, 0.406);
 
         public static final List<Double> IMAGENET_STD = List.of(0.229, 0.224, 0.225);
-        /** As mean and as deviation: pictures in [-1, 1], which RAFT was trained with. */
+        /** As mean and as deviation: images in [-1, 1], which RAFT was trained with. */
         public static final List<Double> SYMMETRIC = List.of(0.5, 0.5, 0.5);
 
         private static final int LARGEST_SIDE = 8192;
@@ -285,7 +285,7 @@ public record ModelCard(
             });
         }
 
-        /** The same with pictures that are normalised in another way. */
+        /** The same with images that are normalised in another way. */
         public Input normalised(List<Double> otherMean, List<Double> otherStd) {
             return new Input(otherMean, otherStd, multiple, fixedSize);
         }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whether a network describes tokens: on a textured picture, as {@code label} would give it, neighbours must be more alike
+ * Whether a network describes tokens: on a textured image, as {@code label} would give it, neighbours must be more alike
  * than tokens that lie far apart.
  */
 final class FeaturesTrial {
@@ -45,10 +45,10 @@ final class FeaturesTrial {
     }
 
     /**
-     * How a network described the picture.
+     * How a network described the image.
      *
      * @param near mean cosine of tokens beside each other
-     * @param far mean cosine of tokens half a picture apart
+     * @param far mean cosine of tokens half an image apart
      */
     private record Likeness(int rows, int columns, double near, double far) {
         double contrast() {
@@ -59,7 +59,7 @@ final class FeaturesTrial {
     /**
      * Tries a network.
      *
-     * @param input how its card says that pictures go in
+     * @param input how its card says that images go in
      * @param random whether its weights are random, so that nothing more can be asked than that it runs
      */
     Finding run(ModelCard.Input input, boolean random) {
@@ -76,7 +76,7 @@ final class FeaturesTrial {
             return new Finding(
                     true,
                     tokens + ", neighbours more alike than strangers: cosines of " + cosines
-                            + "; whether pictures go in as in its training cannot be tried",
+                            + "; whether images go in as in its training cannot be tried",
                     Optional.empty(),
                     found.far() > ALIKE);
         }

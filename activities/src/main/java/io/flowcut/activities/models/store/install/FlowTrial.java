@@ -18,19 +18,19 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Whether a network gives flow: a textured picture is moved by known amounts, and the vectors are held against them, just as
+ * Whether a network gives flow: a textured image is moved by known amounts, and the vectors are held against them, just as
  * {@code label} would get them. Where they are wrong, the usual mistakes are tried: vectors of another scale, order or
- * direction, and pictures of another normalisation or order of channels.
+ * direction, and images of another normalisation or order of channels.
  */
 final class FlowTrial {
     /** Pixels that vectors may be off on average. */
     private static final double TOLERANCE = 0.5;
     /** Pixels at the border whose counterparts may be out of sight. */
     private static final int MARGIN = 32;
-    /** Longer side at least: on smaller pictures a movement of 20 pixels leaves too little. */
+    /** Longer side at least: on smaller images a movement of 20 pixels leaves too little. */
     private static final int SMALLEST_SIDE = 256;
 
-    /** Two shapes of pictures, since a graph that was traced at one size may compute nonsense at another. */
+    /** Two shapes of images, since a graph that was traced at one size may compute nonsense at another. */
     private static final List<Movement> MOVEMENTS = List.of(
             new Movement(0, 0, false),
             new Movement(3, -8, true),
@@ -43,7 +43,7 @@ final class FlowTrial {
 
     /**
      * @param model path of its folder
-     * @param maxSide longer side of the pictures that flow is estimated on
+     * @param maxSide longer side of the images that flow is estimated on
      */
     FlowTrial(ModelRuntime runtime, String model, int maxSide) {
         this.runtime = runtime;
@@ -52,9 +52,9 @@ final class FlowTrial {
     }
 
     /**
-     * A movement of the picture's content in pixels.
+     * A movement of the image's content in pixels.
      *
-     * @param tall whether the picture is as tall as others are wide
+     * @param tall whether the image is as tall as others are wide
      */
     private record Movement(int x, int y, boolean tall) {}
 
@@ -73,7 +73,7 @@ final class FlowTrial {
     /**
      * Tries a network.
      *
-     * @param input how its card says that pictures go in
+     * @param input how its card says that images go in
      * @param random whether its weights are random, so that nothing more can be asked than that it runs
      */
     Finding run(ModelCard.Input input, boolean random) {
@@ -85,22 +85,22 @@ final class FlowTrial {
                 .max(Comparator.comparingDouble(Estimate::error))
                 .orElseThrow();
         if (random && Double.isFinite(worst.error())) {
-            return Finding.right("random weights; runs on pictures of " + size(false) + " and " + size(true));
+            return Finding.right("random weights; runs on images of " + size(false) + " and " + size(true));
         }
         if (worst.isRight()) {
             return Finding.right(String.format(
                     Locale.ROOT,
-                    "flow right within %.2f pixels on pictures of %s",
+                    "flow right within %.2f pixels on images of %s",
                     Math.max(0.01, worst.error()),
                     size(false)));
         }
         if (!Double.isFinite(worst.error())) {
-            return Finding.wrong("gives numbers that are not finite on pictures of "
+            return Finding.wrong("gives numbers that are not finite on images of "
                     + size(worst.movement().tall()));
         }
         String off = String.format(
                 Locale.ROOT,
-                "its flow is off by %.1f pixels where a picture of %s moved by (%d, %d)",
+                "its flow is off by %.1f pixels where an image of %s moved by (%d, %d)",
                 worst.error(),
                 size(worst.movement().tall()),
                 worst.movement().x(),
@@ -116,7 +116,7 @@ final class FlowTrial {
         }
         return Finding.wrong(
                 isRight(worst.movement(), input, true)
-                        ? off + ": it takes blue first; exchange the channels in its module (picture.flip(1))"
+                        ? off + ": it takes blue first; exchange the channels in its module (image.flip(1))"
                         : off);
     }
 
@@ -178,7 +178,7 @@ final class FlowTrial {
             mistakes.add(exchanged);
         }
         if (scaleX < 0 && scaleY < 0) {
-            mistakes.add("it leads from the second picture to the first");
+            mistakes.add("it leads from the second image to the first");
         }
         if (Math.abs(Math.abs(scaleX) - 1) > 0.1 || Math.abs(Math.abs(scaleY) - 1) > 0.1) {
             mistakes.add(String.format(
@@ -202,14 +202,14 @@ final class FlowTrial {
         return product / square;
     }
 
-    /** Whether the network is right on pictures of one shape alone. */
+    /** Whether the network is right on images of one shape alone. */
     private Optional<String> otherSize(List<Estimate> estimates) {
         for (boolean tall : new boolean[] {false, true}) {
             if (estimates.stream()
                     .allMatch(estimate ->
                             estimate.isRight() == (estimate.movement().tall() == tall))) {
                 return Optional.of(
-                        "it is right on pictures of " + size(tall) + " and not on others; " + ModelTrial.ONE_SIZE);
+                        "it is right on images of " + size(tall) + " and not on others; " + ModelTrial.ONE_SIZE);
             }
         }
         return Optional.empty();

@@ -28,7 +28,7 @@ public final class HubModels {
     /** In place of {@link #WEIGHTS}: says which of several files holds each array. */
     private static final String INDEX = WEIGHTS + ".index.json";
 
-    /** Says how pictures are normalised. */
+    /** Says how images are normalised. */
     private static final String PICTURES = "preprocessor_config.json";
 
     private final Supplier<HuggingFaceHub> hub;

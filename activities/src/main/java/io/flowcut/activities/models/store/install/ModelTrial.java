@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 public final class ModelTrial {
     /** What helps a network whose graph is bound to a size. */
     static final String ONE_SIZE =
-            "if it takes pictures of one size alone, its card must say so" + " (\"fixedSize\": [height, width])";
+            "if it takes images of one size alone, its card must say so" + " (\"fixedSize\": [height, width])";
 
     /** Of files without a card: divisible by the patches 8, 14, 16 and 28. */
     private static final ImageSize BARE_PICTURE = new ImageSize(224, 336);
@@ -42,7 +42,7 @@ public final class ModelTrial {
 
     /**
      * @param device where models will run: auto, cpu, gpu or gpu:N
-     * @param flow how {@code label} will estimate flow: models are tried on pictures of that size
+     * @param flow how {@code label} will estimate flow: models are tried on images of that size
      * @param features how it will describe tokens, likewise
      */
     public ModelTrial(String device, FlowConfig flow, FeaturesConfig features) {
@@ -98,7 +98,7 @@ public final class ModelTrial {
         return comparisons;
     }
 
-    /** Holds what a model computes of pictures, as {@code label} gives them to it, against what such a model is for. */
+    /** Holds what a model computes of images, as {@code label} gives them to it, against what such a model is for. */
     public Finding measure(ModelFolder model) {
         String path = model.path().toAbsolutePath().toString();
         ModelCard card = model.card();
@@ -130,7 +130,7 @@ public final class ModelTrial {
      *
      * @param folder holds model.pt or model.onnx
      * @param source names the file in messages and in the card
-     * @throws FlowCutException of type MissingModel when it gives other tokens than those of the picture
+     * @throws FlowCutException of type MissingModel when it gives other tokens than those of the image
      */
     ModelCard describe(Path folder, ModelFolder.Engine engine, String name, String source) {
         Optional<Tensor> tokens = Optional.empty();
@@ -141,7 +141,7 @@ public final class ModelTrial {
                     placement -> Graph.load(folder.resolve("model" + engine.suffix()), placement));
             tokens = Optional.of(run(network, List.of(emptyPicture())));
         } catch (FlowCutException refusal) {
-            // It wants two pictures.
+            // It wants two images.
             if (refusal.type() != ErrorType.BAD_MODEL) {
                 throw refusal;
             }
@@ -178,7 +178,7 @@ public final class ModelTrial {
         return new Tensor(shape, new float[3 * BARE_PICTURE.height() * BARE_PICTURE.width()]);
     }
 
-    /** Side of a token in pixels, with which the tokens fill the picture. */
+    /** Side of a token in pixels, with which the tokens fill the image. */
     private static int patch(Tensor tokens, int dimension, String source) {
         for (int patch = 1; patch <= BARE_PICTURE.height(); patch++) {
             int rows = BARE_PICTURE.height() / patch;
@@ -192,7 +192,7 @@ public final class ModelTrial {
         }
         throw refused(
                 Path.of(source),
-                "gives " + tokens + " for a picture of " + BARE_PICTURE + ", which is no grid of tokens; a network for"
+                "gives " + tokens + " for an image of " + BARE_PICTURE + ", which is no grid of tokens; a network for"
                         + " features gives (1, tokens, features) or (1, features, rows, columns)");
     }
 

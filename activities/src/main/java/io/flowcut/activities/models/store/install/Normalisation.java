@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The usual ways in which pictures go into networks; a network that was trained with one may fail with another. */
+/** The usual ways in which images go into networks; a network that was trained with one may fail with another. */
 enum Normalisation {
     SYMMETRIC("from -1 to 1", ModelCard.Input.SYMMETRIC, ModelCard.Input.SYMMETRIC),
     IMAGENET("with ImageNet's mean and deviation", ModelCard.Input.IMAGENET_MEAN, ModelCard.Input.IMAGENET_STD),
@@ -37,7 +37,7 @@ enum Normalisation {
 
     /** The finding that a network is right with this and not with what its card says. */
     Finding remedy(String before, ModelCard.Input input) {
-        String text = before + "pictures " + words + ", so its card must say \"mean\": " + mean + ", \"std\": " + std;
+        String text = before + "images " + words + ", so its card must say \"mean\": " + mean + ", \"std\": " + std;
         return new Finding(false, text, Optional.of(of(input)), false);
     }
 }

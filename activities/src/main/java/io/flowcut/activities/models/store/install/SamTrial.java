@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Whether a network draws outlines: that of a disc on a textured picture, of which it is shown the inner part. */
+/** Whether a network draws outlines: that of a disc on a textured image, of which it is shown the inner part. */
 final class SamTrial {
     private static final int WIDTH = 640;
     private static final int HEIGHT = 480;

@@ -3,7 +3,7 @@ package io.flowcut.activities.models.store.install;
 import io.flowcut.activities.video.RgbImage;
 import java.util.Random;
 
-/** A picture of coloured noise on several scales: smooth, different everywhere, and warm, as most photographs are. */
+/** An image of coloured noise on several scales: smooth, different everywhere, and warm, as most photographs are. */
 final class Texture {
     /** Distances in pixels between the points that colours are drawn for. */
     private static final int[] CELLS = {97, 37, 13};

@@ -27,7 +27,7 @@ class ModelTrialTest {
     @TempDir
     Path folder;
 
-    /** What is found of a network whose card says how pictures go in. */
+    /** What is found of a network whose card says how images go in. */
     private Finding measure(String network, String kind, String input) throws IOException {
         Path model = Files.copy(
                 ExportedModels.of("small", "small_networks.py").resolve(network + ".pt"), folder.resolve("model.pt"));
@@ -46,10 +46,10 @@ class ModelTrialTest {
             delimiter = '|',
             value = {
                 "matching|true|flow right within 0.",
-                "backwards|false|: it leads from the second picture to the first",
+                "backwards|false|: it leads from the second image to the first",
                 "exchanged|false|: it gives y before x",
                 "eighths|false|: its vectors are not in pixels but 0.125 (x) and 0.125 (y) times as long",
-                "wide-only|false|: it is right on pictures of 256x144 and not on others; if it takes pictures of one size",
+                "wide-only|false|: it is right on images of 256x144 and not on others; if it takes images of one size",
                 "blue-first|false|: it takes blue first",
             })
     void mistakesOfFlowAreNamed(String network, boolean right, String text) throws IOException {
@@ -62,7 +62,7 @@ class ModelTrialTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "matching|\"kind\": \"flow\"|: it is right with pictures from -1 to 1, so its card must say \"mean\": [0.5,",
+                "matching|\"kind\": \"flow\"|: it is right with images from -1 to 1, so its card must say \"mean\": [0.5,",
                 "patches|\"kind\": \"features\", \"patch\": 8, \"dimension\": 32|hardly more alike than distant ones"
             })
     void aWrongNormalisationIsNamedWithTheRightOne(String network, String kind, String text) throws IOException {
