@@ -99,9 +99,12 @@ class Block(nn.Module):
 
     def forward(self, x: Tensor) -> Tensor:
         head = WIDTH // HEADS
-        q, k, v = self.qkv(self.norm(x)).unflatten(2, (3, HEADS, head)).permute(2, 0, 3, 1, 4).unbind()
-        attention = (q * head**-0.5 @ k.transpose(2, 3)).softmax(-1)
-        x = x + self.projection((attention @ v).transpose(1, 2).flatten(2))
+        parts = self.qkv(self.norm(x)).split(head, 2)
+        # Head by head, so that the attention of only one is in memory at a time.
+        mixed = [
+            (q * head**-0.5 @ k.transpose(1, 2)).softmax(-1) @ v for q, k, v in (parts[i::HEADS] for i in range(HEADS))
+        ]
+        x = x + self.projection(torch.cat(mixed, 2))
         return x + self.fc2(F.gelu(self.fc1(self.norm(x)), approximate="tanh"))
 
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -94,9 +95,9 @@ final class DoctorCommand extends BaseCommand {
         String version = engines.isPresent(name) ? engines.version(name) : "fetched at first use";
         Devices devices = new Devices("models.device", setting, engines);
         // Asked first, so that the reason stands in this line rather than in a warning beside it.
-        if (setting.equals("auto") && devices.obstacle(name).isPresent()) {
-            return version + ", runs on cpu although there is a GPU: "
-                    + devices.obstacle(name).orElseThrow();
+        Optional<String> obstacle = setting.equals("auto") ? devices.obstacle(name) : Optional.empty();
+        if (obstacle.isPresent()) {
+            return version + ", runs on cpu although there is a GPU: " + obstacle.get();
         }
         return version + ", runs on " + devices.of(name) + " (models.device=" + setting + ")";
     }

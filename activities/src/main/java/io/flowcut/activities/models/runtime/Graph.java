@@ -5,6 +5,7 @@ import ai.djl.Model;
 import ai.djl.engine.EngineException;
 import ai.djl.inference.Predictor;
 import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.translate.NoBatchifyTranslator;
 import ai.djl.translate.TranslateException;
@@ -14,13 +15,17 @@ import ai.onnxruntime.OrtSession;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.natives.NativeLibraries;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.bytedeco.javacpp.FloatPointer;
+import org.bytedeco.javacpp.PointerScope;
 
 /** A network that an engine runs from a file, in ONNX or TorchScript. Thread-safe. */
 public final class Graph implements TensorNetwork {
@@ -81,8 +86,10 @@ public final class Graph implements TensorNetwork {
 
     @Override
     public List<Tensor> run(List<Tensor> inputs) {
-        // A predictor is cheap, and is not thread-safe.
-        try (Predictor<List<Tensor>, List<Tensor>> predictor = model.newPredictor(new Tensors())) {
+        NativeLibraries.load();
+        // The scope frees the native copies of the inputs. A predictor is cheap, and is not thread-safe.
+        try (PointerScope scope = new PointerScope();
+                Predictor<List<Tensor>, List<Tensor>> predictor = model.newPredictor(new Tensors())) {
             return predictor.predict(inputs);
         } catch (TranslateException e) {
             throw new EngineException(e);
@@ -95,7 +102,10 @@ public final class Graph implements TensorNetwork {
         public NDList processInput(TranslatorContext context, List<Tensor> inputs) {
             NDList arrays = new NDList();
             for (Tensor input : inputs) {
-                arrays.add(context.getNDManager().create(input.values(), new Shape(input.shape())));
+                // DJL would copy into direct buffers, of which hundreds of MB pile up until the next garbage
+                // collection.
+                ByteBuffer values = new FloatPointer(input.values()).asByteBuffer();
+                arrays.add(context.getNDManager().create(values, new Shape(input.shape()), DataType.FLOAT32));
             }
             return arrays;
         }

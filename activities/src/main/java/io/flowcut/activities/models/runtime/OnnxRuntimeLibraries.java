@@ -35,6 +35,8 @@ final class OnnxRuntimeLibraries {
                 unpack();
             }
             engine = Engine.getEngine(Engines.ONNX_RUNTIME);
+            // DJL tries CUDA once in any case, for which the build for CUDA unpacks another 350 MB.
+            engine.defaultDevice();
             removeTemporaryFolder();
         }
         return engine;
@@ -54,12 +56,16 @@ final class OnnxRuntimeLibraries {
         }
     }
 
-    /** It makes the folder all the same, and tells nobody its name. The build for CUDA has files in it, so there it stays. */
+    /** It makes the folder all the same, tells nobody its name, and removes it only at an orderly exit. */
     private static void removeTemporaryFolder() {
         try {
             Field folder = Class.forName("ai.onnxruntime.OnnxRuntime").getDeclaredField("tempDirectory");
             folder.setAccessible(true);
-            Files.deleteIfExists((Path) folder.get(null));
+            Path path = (Path) folder.get(null);
+            for (String library : LIBRARIES) {
+                Files.deleteIfExists(path.resolve(System.mapLibraryName(library)));
+            }
+            Files.deleteIfExists(path);
         } catch (ReflectiveOperationException | IOException e) {
             log.debug("the temporary folder of ONNX Runtime stays: {}", e.toString());
         }
