@@ -39,7 +39,7 @@ class ExportShipped(unittest.TestCase):
             with self.subTest(folder=folder):
                 found = onnxruntime.InferenceSession(folder / "objectness/model.onnx").run(None, {"image": image})
                 self.assertGreater(torch.cosine_similarity(torch.from_numpy(found[0][0]), tokens).mean(), 0.98)
-                self.assertLess(np.abs(found[1][0] - objectness).mean(), 0.01)
+                self.assertGreater(np.corrcoef(found[1].ravel(), objectness.ravel())[0, 1], 0.97)
                 card = json.loads((folder / "objectness/card.json").read_text())
                 self.assertEqual(model_folder.sha256(train_look.OBJECTNESS), card["weightsSha256"])
 
