@@ -53,7 +53,12 @@ final class StatusTable {
 
     private static void gpu(StringBuilder text, JobStatus.Gpu gpu) {
         String time = ProgressDisplay.readable(gpu.seconds());
-        row(text, "GPU      %s, %d frames computed, %d of them twice", time, gpu.frames(), gpu.framesTwice());
+        row(
+                text,
+                "GPU      %s; %d frames computed on any queue, %d of them twice",
+                time,
+                gpu.frames(),
+                gpu.framesTwice());
         if (gpu.cost() > 0) {
             row(text, "cost     %.2f so far, %.2f expected", gpu.cost(), gpu.expectedCost());
         }

@@ -47,7 +47,7 @@ public record JobStatus(
      * What a job has taken of the workers that poll the GPU queue.
      *
      * @param seconds time in which they had work for it
-     * @param frames frames that they computed; clips where a trained model finds the objects
+     * @param frames frames that the first pass computed, on whichever queue; clips where a trained model finds the objects
      * @param framesTwice of these, frames that were lost with their host and computed again
      * @param cost price of that time; 0 while no price is given
      * @param expectedCost the same of the whole job, if it goes on like this

@@ -411,7 +411,7 @@ class JobsTest {
             assertThat(details(client, job))
                     .startsWith("Labelling `*my* [clips](x)`")
                     .contains(
-                            "Progress: 1 of 2 videos (50%)",
+                            "Progress: 0 of 1 video (0%)",
                             "In progress: `video-0`", "Failed: 1 video; the last one, `broken`");
             assertThat(client.newUntypedWorkflowStub(job).describe().getStaticSummary())
                     .isEqualTo("Label 2 videos as `*my* [clips](x)`");
@@ -420,7 +420,7 @@ class JobsTest {
 
             assertThat(cluster.result(job).exitCode()).isEqualTo(3);
             assertThat(details(client, job))
-                    .contains("State: done", "2 of 2 videos (100%)")
+                    .contains("State: done", "1 of 1 video (100%)")
                     .doesNotContain("Time left");
             assertThat(client.fetchHistory(video).getEvents())
                     .filteredOn(HistoryEvent::hasActivityTaskScheduledEventAttributes)

@@ -263,7 +263,9 @@ public abstract class Labelling<R> implements LabellingControls {
                     : "; the last one, " + Markdown.code(last.videoId()) + ": " + Markdown.longCode(last.message());
             facts.add("Failed: " + Markdown.count(failedVideos, "video") + cause);
         }
-        return new Details(title, total - left, total, "video", facts);
+        // A broken file fails at once, and says nothing of how long the others take.
+        int failed = retryOf.isPresent() ? 0 : failedVideos;
+        return new Details(title, total - left - failed, total - failed, "video", facts);
     }
 
     @Override

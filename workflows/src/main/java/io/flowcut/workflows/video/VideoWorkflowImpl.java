@@ -240,7 +240,6 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
 
     private Details details() {
         Progress now = progress();
-        // Matching follows the last chunk, and takes little time.
         return new Details(title, now.frames(), now.totalFrames(), "frame", List.of());
     }
 

@@ -5,7 +5,11 @@ import static io.flowcut.workflows.testing.LabellingWorkers.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.workflows.GpuUse;
+import io.flowcut.workflows.Memos;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.DatasetConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.testing.FakeSteps;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.video.StepStats;
@@ -13,9 +17,11 @@ import io.flowcut.workflows.video.VideoEnd;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.temporal.client.WorkflowClient;
+import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowStub;
 import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.testing.TestWorkflowExtension;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -111,5 +117,34 @@ class RestartTest {
         });
 
         assertThat(label(workers, ONE_VIDEO).info().source().uri()).isEqualTo("file:/tuesday/v0");
+    }
+
+    @Test
+    void theStateOfItsInputsIsStillKnownWhenAJobHasContinuedAsNew(TestWorkflowEnvironment environment) {
+        LabellingWorkers workers = LabellingWorkers.start(environment, steps);
+        DatasetWorkflow job = workers.client()
+                .newWorkflowStub(
+                        DatasetWorkflow.class,
+                        WorkflowOptions.newBuilder()
+                                .setTaskQueue(TaskQueues.CPU)
+                                .setWorkflowId("labels")
+                                .setMemo(Map.of(Memos.INPUTS, "monday"))
+                                .build());
+        steps.behave(call -> {
+            if (steps.calls("probe").size() == 1 && call.step().equals("probe")) {
+                // The second pass is a new run.
+                workers.client()
+                        .newWorkflowStub(DatasetWorkflow.class, "labels")
+                        .retryFailed();
+                throw ErrorType.toFailure(FlowCutException.badInput("v0", "not copied yet"));
+            }
+        });
+
+        job.labelDataset(ONE_VIDEO);
+
+        assertThat(steps.calls("probe")).hasSize(2);
+        Object inputs =
+                workers.client().newUntypedWorkflowStub("labels").describe().getMemo(Memos.INPUTS, String.class);
+        assertThat(inputs).isEqualTo("monday");
     }
 }
