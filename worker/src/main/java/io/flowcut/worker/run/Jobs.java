@@ -1,5 +1,6 @@
 package io.flowcut.worker.run;
 
+import io.temporal.common.converter.DataConverterException;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Memos;
@@ -105,8 +106,13 @@ public final class Jobs {
 
     /** Whether a job was submitted with its inputs in this state. Earlier releases did not record it, and are believed. */
     private boolean hasInputs(String id, String inputs) {
-        Object recorded = describe(id).getMemo(Memos.INPUTS, String.class);
-        return recorded == null || recorded.equals(inputs);
+        try {
+            Object recorded = describe(id).getMemo(Memos.INPUTS, String.class);
+            return recorded == null || recorded.equals(inputs);
+        } catch (DataConverterException e) {
+            throw new FlowCutException(
+                    ErrorType.CONFIG, "job " + id + " exists, and is encrypted with a key that is not in FLOWCUT_PAYLOAD_KEYS", e);
+        }
     }
 
     private void cancelAndWait(String id) {

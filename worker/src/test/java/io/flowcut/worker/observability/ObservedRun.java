@@ -43,8 +43,6 @@ final class ObservedRun {
 
     /** Labels; everything is written below the folder. */
     static DatasetResult label(Path folder, Observability observability) {
-        DemoClipFolder clip = new DemoClipFolder(folder.resolve("clip"));
-        clip.write(new DemoClip(new DemoClip.Options(3, FRAMES, 2, 160, 120)));
         FlowCutConfig config = new ConfigLoader(new ConfigSchema(), Map.of())
                 .load(Optional.empty(), List.of("crf.iterations=2", "chunk.frames=4"));
         StorageOptions options =
@@ -52,7 +50,7 @@ final class ObservedRun {
         Storage storage = new Storage(options, observability.storage());
         ArtifactStore store = storage.artifacts();
         observability.requireStorage(options, store);
-        DatasetRequest request = request(folder, store, config, clip.frames());
+        DatasetRequest request = request(folder, store, config);
         try (TestServer.InProcessTestServer server = TestServer.createServer(true)) {
             WorkflowServiceStubs stubs = WorkflowServiceStubs.newServiceStubs(observability
                     .configure(WorkflowServiceStubsOptions.newBuilder()
@@ -90,11 +88,15 @@ final class ObservedRun {
         }
     }
 
-    private static DatasetRequest request(Path folder, ArtifactStore store, FlowCutConfig config, Path frames) {
+    private static DatasetRequest request(Path folder, ArtifactStore store, FlowCutConfig config) {
         try (ArtifactSink sink = store.create("application/jsonl")) {
             StringBuilder lines = new StringBuilder();
+            // They differ: a copy that came second would find its chunks in the store, and run no step.
+            int seed = 3;
             for (String video : List.of("one", "two")) {
-                lines.append(line(video, frames));
+                DemoClipFolder clip = new DemoClipFolder(folder.resolve(video));
+                clip.write(new DemoClip(new DemoClip.Options(seed++, FRAMES, 2, 160, 120)));
+                lines.append(line(video, clip.frames()));
             }
             lines.append(line("missing", folder.resolve("nowhere.mp4")));
             sink.write(lines.toString().getBytes(StandardCharsets.UTF_8));
