@@ -1,6 +1,5 @@
 package io.flowcut.worker.run;
 
-import io.temporal.common.converter.DataConverterException;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Memos;
@@ -30,6 +29,7 @@ import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowServiceException;
 import io.temporal.client.WorkflowStub;
 import io.temporal.common.Priority;
+import io.temporal.common.converter.DataConverterException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -111,7 +111,9 @@ public final class Jobs {
             return recorded == null || recorded.equals(inputs);
         } catch (DataConverterException e) {
             throw new FlowCutException(
-                    ErrorType.CONFIG, "job " + id + " exists, and is encrypted with a key that is not in FLOWCUT_PAYLOAD_KEYS", e);
+                    ErrorType.CONFIG,
+                    "job " + id + " exists, and is encrypted with a key that is not in FLOWCUT_PAYLOAD_KEYS",
+                    e);
         }
     }
 

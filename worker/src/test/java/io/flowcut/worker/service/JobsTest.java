@@ -340,8 +340,13 @@ class JobsTest {
                     .with("TEMPORAL_GRPC_META_AUTHORIZATION", "Bearer " + apiKey)
                     .with("AWS_SECRET_ACCESS_KEY", awsKey);
             String job = cluster.submit(videos);
-            String[] again = Cluster.quick("submit", videos.toString(), "--out", cluster.out().toString(), "--name", "t").toArray(String[]::new);
-            assertThat(cluster.with("FLOWCUT_PAYLOAD_KEYS", "new:" + newKey).run(again).err()).contains("is encrypted with a key that is not in");
+            String[] again = Cluster.quick(
+                            "submit", videos.toString(), "--out", cluster.out().toString(), "--name", "t")
+                    .toArray(String[]::new);
+            assertThat(cluster.with("FLOWCUT_PAYLOAD_KEYS", "new:" + newKey)
+                            .run(again)
+                            .err())
+                    .contains("is encrypted with a key that is not in");
             // Rotation: what was encrypted with the old key is read, what comes is encrypted with the new one.
             cluster.with("FLOWCUT_PAYLOAD_KEYS", "new:" + newKey + ",old:" + oldKey);
             cluster.worker();
