@@ -167,7 +167,7 @@ public final class MaskRefiner {
             if (mask.area() > 0) {
                 CoarseMask source = candidates.get(index).source();
                 ColourHistogram colours = ColourMeter.process(frame, mask);
-                masks.add(new FrameMask(Rle.encode(mask), source.score(), colours));
+                masks.add(new FrameMask(Rle.encode(mask), source.score(), colours, source.identity()));
             }
         }
         return List.copyOf(masks);

@@ -2,22 +2,11 @@ package io.flowcut.activities.instances;
 
 import io.flowcut.activities.foreground.FrameTokens;
 import io.flowcut.activities.foreground.ObjectnessNetwork;
-import io.flowcut.activities.instances.Trajectories.Trajectory;
 import java.util.List;
+import java.util.OptionalDouble;
 
-/**
- * Tells the objects of a shot from each other by their embeddings, also those that never part: each token has an embedding, which is the same
- * for all tokens of an object as far as {@link ObjectnessNetwork} can tell.
- */
+/** The instance embeddings under the points of a shot. All tokens of an object have the same one, as far as {@link ObjectnessNetwork} can tell. */
 public final class InstanceEmbeddings {
-    /** Embeddings are those of two objects from this distance on, as sharp as they are; parts of one object are rarely so far apart. */
-    private static final double APART = 5;
-    /** What distance beyond that weighs beside what motion says. */
-    private static final double TRUST = 3;
-
-    /** Mean distance below which two groups of points look like one object: parts of one have about 1, two that overlap about 2 or more. */
-    private static final double TOGETHER = 1.5;
-
     private final List<FrameTokens> shot;
     private final int width;
     private final int height;
@@ -32,47 +21,28 @@ public final class InstanceEmbeddings {
         this.height = height;
     }
 
-    /**
-     * How surely two points are two objects, by their embeddings in the frames from {@code from} to {@code end}; 0 where that does not say so.
-     * That they look like one says little: so do points on both sides of a border.
-     */
-    double apart(Trajectory one, Trajectory other, int from, int end) {
+    /** The mean distance of the embeddings of two points in the frames from {@code from} to {@code end}; empty without a key frame. */
+    OptionalDouble distance(Trajectory one, Trajectory other, int from, int end) {
         double sum = 0;
         int count = 0;
         for (int t = from; t < end; t++) {
-            float[] embeddings = shot.get(t).embeddings();
-            if (embeddings.length > 0) {
-                sum += distance(embeddings, token(one, t), token(other, t)) - APART;
+            FrameTokens frame = shot.get(t);
+            if (frame.embeddings().length > 0) {
+                sum += distance(
+                        frame.embeddings(),
+                        under(one, t, frame.rows(), frame.columns()),
+                        under(other, t, frame.rows(), frame.columns()));
                 count++;
             }
         }
-        return count == 0 ? 0 : TRUST * Math.max(0, sum / count);
+        return count == 0 ? OptionalDouble.empty() : OptionalDouble.of(sum / count);
     }
 
-    /** Whether two groups of points look like one object, by the pairs that are at most so many cells apart. Not where none was looked at. */
-    boolean together(List<Trajectory> some, List<Trajectory> others, double within) {
-        double sum = 0;
-        int count = 0;
-        for (Trajectory one : some) {
-            for (Trajectory other : others) {
-                for (int t = Math.max(one.first(), other.first()); one.isSeen(t) && other.isSeen(t); t++) {
-                    float[] embeddings = shot.get(t).embeddings();
-                    if (embeddings.length > 0 && one.distance(other, t) < within) {
-                        sum += distance(embeddings, token(one, t), token(other, t));
-                        count++;
-                    }
-                }
-            }
-        }
-        return sum < TOGETHER * count;
-    }
-
-    /** The token that a point is on. */
-    private int token(Trajectory point, int frame) {
-        FrameTokens tokens = shot.get(frame);
-        int row = (int) ((point.y(frame) + 0.5f) * tokens.rows() / height);
-        int column = (int) ((point.x(frame) + 0.5f) * tokens.columns() / width);
-        return row * tokens.columns() + column;
+    /** The place on another grid that a point is on. */
+    private int under(Trajectory point, int frame, int rows, int columns) {
+        int row = (int) ((point.y(frame) + 0.5f) * rows / height);
+        int column = (int) ((point.x(frame) + 0.5f) * columns / width);
+        return row * columns + column;
     }
 
     /** The distance of the embeddings of two tokens, times how sharp they are. */

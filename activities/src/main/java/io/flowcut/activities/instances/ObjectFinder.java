@@ -23,11 +23,12 @@ import java.util.function.Supplier;
 
 /**
  * Finds the objects of a video, shot by shot. The package {@code foreground} says which pixels are objects, and
- * {@link TouchingObjects} divides them into instances.
+ * {@link InstanceMasks} divides them into instances.
  */
 public final class ObjectFinder {
     private static final String STEP = "objects";
-    private static final int VERSION = 19;
+    private static final int VERSION = 20;
+    private static final int SHOTS_VERSION = 19;
 
     /** Frames of a shot that are looked at together; memory grows with them. */
     private static final int MOST_FRAMES = 240;
@@ -59,7 +60,7 @@ public final class ObjectFinder {
     }
 
     public static StepKey shots(StepKey flow) {
-        return StepKey.of("shots", VERSION).input(flow.hex());
+        return StepKey.of("shots", SHOTS_VERSION).input(flow.hex());
     }
 
     /**

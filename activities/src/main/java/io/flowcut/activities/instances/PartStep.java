@@ -23,8 +23,8 @@ import java.util.Optional;
  * whole, and several at a time.
  */
 final class PartStep implements FrameStep<PartStep.Input> {
-    /** Bytes a frame of a part in work: flow, evidence, the graph and planes. */
-    private static final long BYTES_PER_FRAME = 800_000;
+    /** Bytes a frame of a part in work: flow, evidence, the two graphs and planes. */
+    private static final long BYTES_PER_FRAME = 1_600_000;
 
     private final List<FrameRange> parts;
     private final VideoRecords records;
@@ -33,7 +33,7 @@ final class PartStep implements FrameStep<PartStep.Input> {
     private int next;
 
     /** A part, with its images as its background sees them. */
-    record Input(List<FlowPair> flows, List<FrameTokens> tokens, Background background) {}
+    record Input(int first, List<FlowPair> flows, List<FrameTokens> tokens, Background background) {}
 
     /** @param parts in order, without holes */
     PartStep(List<FrameRange> parts, VideoRecords records, FrameSource source, FusionNetwork network) {
@@ -58,7 +58,7 @@ final class PartStep implements FrameStep<PartStep.Input> {
             background.add(source.read(frame));
         }
         next = part + 1;
-        return new Input(flows, tokens, background);
+        return new Input(frames.first(), flows, tokens, background);
     }
 
     @Override
@@ -79,8 +79,8 @@ final class PartStep implements FrameStep<PartStep.Input> {
         }
         ShotForeground shot = found.get();
         float[][] objects = fusion.process(shot, part.flows(), tokens, filter);
-        return new TouchingObjects(height, width, filter)
-                .process(objects, part.flows(), shot.scores().evidence(), tokens);
+        return new InstanceMasks(height, width, part.flows(), filter)
+                .process(objects, shot.scores().evidence(), tokens, part.first());
     }
 
     /** One record for all frames: each one's after its length. */

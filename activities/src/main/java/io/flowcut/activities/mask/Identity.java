@@ -5,5 +5,6 @@ package io.flowcut.activities.mask;
  * Numbers of different {@code since} say nothing of each other.
  *
  * @param since the first of the frames that the object was followed through
+ * @param whole whether the masks show all of the object, also on both sides of an occluder
  */
-public record Identity(int since, int number) {}
+public record Identity(int since, int number, boolean whole) {}

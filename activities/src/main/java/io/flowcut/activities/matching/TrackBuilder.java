@@ -22,8 +22,8 @@ import java.util.Optional;
  * <ol>
  *   <li>The last mask of every tracklet is carried to the next frame along the flow. Each tracklet gets at most one of the
  *       masks there, by {@link HungarianAssignment} on IoU; masks without a tracklet begin one. Masks of one {@link Identity} are one tracklet.
- *   <li>In the end, what was not seen for a while is joined ({@link TrackletLinker}), and then parts of one object ({@link
- *       Tracklet#isPartOfOneWith}, {@link Tracklet#isPieceOf}).
+ *   <li>In the end, what was not seen for a while is joined ({@link TrackletLinker}), and then the ends of what passes behind
+ *       something ({@link Tracklet#isPartOfOneWith}).
  * </ol>
  *
  * <p>Between frames only run lengths are kept, and a mask on the grid of the flow for each tracklet that goes on.
@@ -33,6 +33,7 @@ public final class TrackBuilder {
     private static final double MIN_IOU = 0.15;
 
     private final MatchingConfig config;
+    private final int power;
     private final List<Tracklet> tracklets = new ArrayList<>();
     /** The tracklets that go on, with where they are, or are expected. */
     private final Map<Tracklet, GridMask> live = new LinkedHashMap<>();
@@ -41,9 +42,23 @@ public final class TrackBuilder {
     private final List<Homography> camera = new ArrayList<>();
     private int frames;
 
-    /** @param config masks of a score that is too low for it are left out by the caller */
+    /**
+     * For masks whose scores are the confidence of a network or of a cut.
+     *
+     * @param config masks of a score that is too low for it are left out by the caller
+     */
     public TrackBuilder(MatchingConfig config) {
+        this(config, 1);
+    }
+
+    private TrackBuilder(MatchingConfig config, int power) {
         this.config = config;
+        this.power = power;
+    }
+
+    /** For masks that score by their mean foreground probability. Even junk has more than 0.5 of it, so its square is closer to the IoU. */
+    static TrackBuilder ofForeground(MatchingConfig config) {
+        return new TrackBuilder(config, 2);
     }
 
     /**
@@ -90,7 +105,9 @@ public final class TrackBuilder {
                 identified.put(identity, owner);
                 owner.identify(identity);
             }
-            owner.see(Sighting.of(frames, found.get(i), cells.get(i)));
+            GridMask expected = live.get(owner);
+            double stability = expected != null ? expected.iou(cells.get(i)) : frames == 0 ? 1 : 0;
+            owner.see(Sighting.of(frames, found.get(i), cells.get(i), stability));
             live.put(owner, cells.get(i));
         }
         frames++;
@@ -129,12 +146,12 @@ public final class TrackBuilder {
     public List<Track> finish() {
         int fewest = Math.min(config.minTrackFrames(), Math.max(1, frames / 2));
         List<Tracklet> best = joinParts(new TrackletLinker(config, camera).link(tracklets)).stream()
-                .filter(one -> one.seen() >= fewest && one.score(frames) >= config.minTrackScore())
-                .sorted(Comparator.comparingDouble((Tracklet one) -> one.score(frames))
+                .filter(one -> one.seen() >= fewest && one.score(power) >= config.minTrackScore())
+                .sorted(Comparator.comparingDouble((Tracklet one) -> one.score(power))
                         .reversed())
                 .toList();
         List<Track> tracks = new ArrayList<>();
-        best.forEach(one -> tracks.add(new Track(tracks.size() + 1, one.score(frames), one.masks())));
+        best.forEach(one -> tracks.add(new Track(tracks.size() + 1, one.score(power), one.masks())));
         return tracks;
     }
 
@@ -149,7 +166,7 @@ public final class TrackBuilder {
                 for (int j = i + 1; j < whole.size(); j++) {
                     Tracklet one = whole.get(i);
                     Tracklet other = whole.get(j);
-                    if (one.mayShareAnObjectWith(other) && (one.isPartOfOneWith(other) || other.isPieceOf(one))) {
+                    if (one.mayShareAnObjectWith(other) && one.isPartOfOneWith(other)) {
                         one.join(whole.remove(j--));
                         joined = true;
                     }

@@ -27,21 +27,15 @@ final class Tracklet {
 
     private static final double FARTHEST = 1.5;
 
-    /** Share of its frames in which a piece touches the rest of its object. */
-    private static final double ATTACHED = 0.8;
-
-    /** Frames of a piece, at most, as a share of those of the rest: two who walk arm in arm are both seen all the time. */
-    private static final double FLEETING = 0.5;
-
-    /** Share of their area that pieces hand to each other from frame to frame, at least: two objects side by side have less than 0.02. */
-    private static final double RESTLESS = 0.025;
-
     private final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
 
     /** Of each identity that it has, since when that holds. */
     private final Set<Integer> identified = new HashSet<>();
 
+    private boolean whole;
+
     void identify(Identity identity) {
+        whole |= identity.whole();
         identified.add(identity.since());
     }
 
@@ -55,11 +49,11 @@ final class Tracklet {
     }
 
     /**
-     * Whether both may be parts of one object. What was followed before the matching is whole; and parts are seen at the same time, as few
+     * Whether both may be parts of one object. Parts are seen at the same time, as few
      * tracklets of a long shot are.
      */
     boolean mayShareAnObjectWith(Tracklet other) {
-        return identified.isEmpty() && other.identified.isEmpty() && first() <= other.last() && other.first() <= last();
+        return !whole && !other.whole && first() <= other.last() && other.first() <= last();
     }
 
     /**
@@ -73,7 +67,7 @@ final class Tracklet {
         int around = Math.max(FEWEST_FRAMES, (to - from) / 2);
         List<Double> mine = new ArrayList<>();
         List<Double> others = new ArrayList<>();
-        double whole = 0;
+        double both = 0;
         double nearest = Double.POSITIVE_INFINITY;
         for (int t = Math.max(from - around, Math.min(first(), other.first()));
                 t <= Math.min(to + around, Math.max(last(), other.last()));
@@ -87,7 +81,7 @@ final class Tracklet {
             double otherArea = there == null ? 0 : there.area();
             mine.add(area);
             others.add(otherArea);
-            whole = Math.max(whole, area + otherArea);
+            both = Math.max(both, area + otherArea);
             if (here != null && there != null) {
                 nearest = Math.min(nearest, Math.hypot(here.x() - there.x(), here.y() - there.y()));
             }
@@ -95,48 +89,9 @@ final class Tracklet {
         double lost = Math.sqrt(covariance(mine, mine));
         double gained = Math.sqrt(covariance(others, others));
         return covariance(mine, others) < -LEAST_EXCHANGED * lost * gained
-                && Math.min(lost, gained) > Math.max(LEAST_CHANGE * whole, Math.max(lost, gained) / 2)
-                && nearest > NEAREST * Math.sqrt(whole)
-                && nearest < FARTHEST * Math.sqrt(whole);
-    }
-
-    /**
-     * Whether it is a piece of another one, as a leg that swings. It is hardly ever away from it, and either is found by itself only for a
-     * while, or the border between them jumps about.
-     */
-    boolean isPieceOf(Tracklet rest) {
-        if (seen() > FLEETING * rest.seen() && handedOver(rest) < RESTLESS) {
-            return false;
-        }
-        int away = 0;
-        for (Sighting piece : sightings.values()) {
-            Sighting beside = rest.sightings.get(piece.frame());
-            away += beside != null && Nearness.touch(piece.mask(), beside.mask()) ? 0 : 1;
-            if (seen() - away < ATTACHED * seen()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
-     * The mean share of their area that one of the two loses from a frame to the next, and the other one gains. What both gain or lose
-     * counts against it, so that masks which are merely unsteady have none.
-     */
-    private double handedOver(Tracklet other) {
-        double sum = 0;
-        for (Sighting mine : sightings.values()) {
-            Sighting theirs = other.sightings.get(mine.frame());
-            Sighting myNext = sightings.get(mine.frame() + 1);
-            Sighting theirNext = other.sightings.get(mine.frame() + 1);
-            if (theirs != null && myNext != null && theirNext != null) {
-                double gained = myNext.area() - mine.area();
-                double lost = theirs.area() - theirNext.area();
-                double common = Math.min(Math.abs(gained), Math.abs(lost)) / (mine.area() + theirs.area());
-                sum += Math.signum(gained * lost) * common;
-            }
-        }
-        return sum / seen();
+                && Math.min(lost, gained) > Math.max(LEAST_CHANGE * both, Math.max(lost, gained) / 2)
+                && nearest > NEAREST * Math.sqrt(both)
+                && nearest < FARTHEST * Math.sqrt(both);
     }
 
     /** Whether it was not found in a frame, but before and after it. */
@@ -159,6 +114,7 @@ final class Tracklet {
     /** Takes all that is known of another one, which is used up. */
     void join(Tracklet other) {
         identified.addAll(other.identified);
+        whole |= other.whole;
         other.sightings.values().forEach(this::see);
     }
 
@@ -179,13 +135,19 @@ final class Tracklet {
         return sightings.lastKey();
     }
 
-    /** Mean score of its masks times the square root of the share of the video's frames that it was seen in. */
-    double score(int frames) {
-        double sum = 0;
+    /**
+     * An estimate of its IoU with the object: the mean score of its masks to a power, times the root of their mean stability. A mask is as stable
+     * as the mask before it predicts it along the flow, so a track that flickers or is seen only for a moment scores low. How long the shot is
+     * does not count.
+     */
+    double score(int power) {
+        double score = 0;
+        double stability = 0;
         for (Sighting sighting : sightings.values()) {
-            sum += sighting.score();
+            score += sighting.score() / seen();
+            stability += sighting.stability() / seen();
         }
-        return sum / seen() * Math.sqrt((double) seen() / frames);
+        return Math.min(1, Math.pow(score, power) * Math.sqrt(stability));
     }
 
     /** Its masks by frame. */
@@ -200,11 +162,20 @@ final class Tracklet {
      *
      * @param mask the mask at the size of the frame
      * @param score quality score of the mask, in [0, 1]
+     * @param stability its IoU with where the track was expected; 0 where a track begins within the shot
      * @param area cells of the grid that it covers
      * @param x centre of the mask in cells
      * @param y centre of the mask in cells
      */
-    record Sighting(int frame, Rle mask, double score, ColourHistogram colours, double area, double x, double y) {
+    record Sighting(
+            int frame,
+            Rle mask,
+            double score,
+            double stability,
+            ColourHistogram colours,
+            double area,
+            double x,
+            double y) {
         /** Counts a cell that stand for its colour when histograms are mixed. */
         private static final double COUNTS = 256;
 
@@ -212,7 +183,7 @@ final class Tracklet {
          * @param found the object's mask
          * @param cells the same on the grid, not empty
          */
-        static Sighting of(int frame, FrameMask found, GridMask cells) {
+        static Sighting of(int frame, FrameMask found, GridMask cells, double stability) {
             double x = 0;
             double y = 0;
             double sum = 0;
@@ -221,7 +192,8 @@ final class Tracklet {
                 x += cells.values()[i] * (i % cells.width());
                 y += cells.values()[i] * (i / cells.width());
             }
-            return new Sighting(frame, found.mask(), found.score(), found.colours(), cells.area(), x / sum, y / sum);
+            return new Sighting(
+                    frame, found.mask(), found.score(), stability, found.colours(), cells.area(), x / sum, y / sum);
         }
 
         /** Both masks of one frame as one. */
@@ -237,6 +209,7 @@ final class Tracklet {
                     frame,
                     Rle.merge(List.of(mask, other.mask), false),
                     Math.max(score, other.score),
+                    Math.max(stability, other.stability),
                     ColourHistogram.ofCounts(counts),
                     both,
                     (area * x + other.area * other.x) / both,

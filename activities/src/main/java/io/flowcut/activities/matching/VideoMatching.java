@@ -28,7 +28,7 @@ import java.util.Optional;
 public final class VideoMatching {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 13;
+    public static final int VERSION = 14;
 
     /** What is added to the key for each artifact. */
     private static final String CHUNKS = ".chunks";
@@ -126,7 +126,6 @@ public final class VideoMatching {
             String key) {
         Repeats repeats = Repeats.of(video, store);
         List<Track> found = new ArrayList<>();
-        StoredFlow flow = new StoredFlow(store, sources.coarseFlow());
         int masks = 0;
         try (JsonLines writer = new JsonLines(store);
                 ChunkedRecords records = records(sources.masks());
@@ -136,7 +135,9 @@ public final class VideoMatching {
             for (int shot = 0; shot < shots.size(); shot++) {
                 int first = shots.get(shot);
                 int end = shot + 1 < shots.size() ? shots.get(shot + 1) : repeats.distinct();
-                TrackBuilder builder = new TrackBuilder(config.matching());
+                TrackBuilder builder = config.objectsByNetwork()
+                        ? new TrackBuilder(config.matching())
+                        : TrackBuilder.ofForeground(config.matching());
                 segments.cut();
                 for (int t = first; t < end; t++) {
                     FrameMasks frame =
@@ -148,17 +149,7 @@ public final class VideoMatching {
                     masks += frame.masks().size() * (repeats.end(t) - repeats.first(t));
                     progress.finished(t + 1);
                 }
-                List<Track> matched = builder.finish().stream()
-                        .map(track -> later(track, first))
-                        .toList();
-                // A network that finds or follows objects tells them apart by itself.
-                if (!config.objectsByNetwork() && !config.outline().byNetwork()) {
-                    matched = Partings.process(matched, frame -> {
-                        progress.finished(end);
-                        return flow.of(frame);
-                    });
-                }
-                matched.forEach(track -> found.add(track.repeated(repeats)));
+                builder.finish().forEach(track -> found.add(later(track, first).repeated(repeats)));
             }
             List<Track> tracks = ranked(found);
             Counts counts = new Counts(masks, tracks.size(), writer.count());

@@ -37,7 +37,8 @@ class CoarseMasksCodecTest {
             for (int i = 0; i < tokens.length; i++) {
                 tokens[i] = (byte) random.nextInt(2);
             }
-            masks.add(new CoarseMask(rows, columns, tokens, random.nextDouble()));
+            masks.add(new CoarseMask(
+                    rows, columns, tokens, random.nextDouble(), rows == 60 ? new Identity(240, m, false) : null));
         }
         return new CoarseMasks(rows, columns, masks);
     }

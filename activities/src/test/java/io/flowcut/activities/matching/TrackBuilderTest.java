@@ -71,7 +71,7 @@ class TrackBuilderTest {
             assertThat(mask.mask().iou(Scene.box(10 * mask.frame(), 20))).isGreaterThan(0.9);
             assertThat(mask.score()).isEqualTo(0.8);
         });
-        assertThat(tracks.get(0).score()).isCloseTo(0.8 * Math.sqrt(6 / 9.0), within(1e-12));
+        assertThat(tracks.get(0).score()).isCloseTo(0.8, within(1e-12));
     }
 
     @Test
@@ -84,7 +84,7 @@ class TrackBuilderTest {
                     t -> Scene.moving(camera, 0));
             assertThat(tracks).singleElement().satisfies(track -> {
                 assertThat(track.masks()).extracting(TrackMask::frame).contains(0, 7, 18, 25);
-                assertThat(track.score()).isCloseTo(0.8 * Math.sqrt(16 / 26.0), within(1e-12));
+                assertThat(track.score()).isBetween(camera == 0 ? 0.6 : 0.75, 0.78);
             });
         }
     }
@@ -271,7 +271,7 @@ class TrackBuilderTest {
     }
 
     private static FrameMask known(int x, int since, int number) {
-        return new FrameMask(Scene.box(x, 20), 0.8, ColourHistogram.NONE, new Identity(since, number));
+        return new FrameMask(Scene.box(x, 20), 0.8, ColourHistogram.NONE, new Identity(since, number, true));
     }
 
     @Test
@@ -294,37 +294,12 @@ class TrackBuilderTest {
     }
 
     @Test
-    void aLimbThatIsFoundByItselfForAWhileBelongsToItsBodyAndACompanionDoesNot() {
-        Rle body = Scene.box(30, 20, 30, 30);
-        Rle limb = Scene.box(60, 30, 20, 6);
-        IntFunction<FrameMasks> swinging = t -> t >= 5 && t < 10 ? Scene.frame(t, body, limb) : Scene.frame(t, body);
-        IntFunction<FrameMasks> passing =
-                t -> t >= 5 && t < 10 ? Scene.frame(t, body, Scene.box(64, 30, 20, 6)) : Scene.frame(t, body);
-
-        assertThat(track(20, swinging, TrackBuilderTest::still))
-                .singleElement()
-                .satisfies(
-                        track -> assertThat(track.masks().get(7).mask().area()).isEqualTo(body.area() + limb.area()));
-        assertThat(track(20, passing, TrackBuilderTest::still)).hasSize(2);
-        assertThat(track(20, t -> Scene.frame(t, body, limb), TrackBuilderTest::still))
-                .hasSize(2);
-    }
-
-    @Test
-    void piecesWhoseBorderJumpsAboutAreOneObjectAndUnsteadyCompanionsAreTwo() {
-        IntFunction<FrameMasks> dancer = t -> {
-            int upper = 20 + 4 * (t % 3);
-            return Scene.frame(t, Scene.box(30, 5, 30, upper), Scene.box(30, 5 + upper, 30, 48 - upper));
-        };
-        IntFunction<FrameMasks> companions =
-                t -> Scene.frame(t, Scene.box(30, 5, 20, 30 + 6 * (t % 2)), Scene.box(50, 5, 20, 30 + 6 * (t % 3)));
-
-        assertThat(track(24, dancer, TrackBuilderTest::still))
-                .singleElement()
-                .satisfies(track -> assertThat(track.masks())
-                        .hasSize(24)
-                        .allSatisfy(mask -> assertThat(mask.mask()).isEqualTo(Scene.box(30, 5, 30, 48))));
-        assertThat(track(24, companions, TrackBuilderTest::still)).hasSize(2);
+    void aSteadyTrackScoresAboveOneThatJumpsAboutHoweverLongTheShotIs() {
+        IntFunction<FrameMasks> steady = t -> t < 12 ? Scene.frame(t, Scene.box(30, 20)) : Scene.frame(t);
+        IntFunction<FrameMasks> jumping = t -> Scene.frame(t, Scene.box(30 + 8 * (t % 2), 20));
+        double score = track(12, steady, TrackBuilderTest::still).get(0).score();
+        assertThat(track(300, steady, TrackBuilderTest::still).get(0).score()).isEqualTo(score);
+        assertThat(track(12, jumping, TrackBuilderTest::still).get(0).score()).isLessThan(0.75 * score);
     }
 
     @Test

@@ -50,11 +50,11 @@ public record JobOutput(Location place) {
     /**
      * Looks whether a job may write to the folder.
      *
-     * @param moved tells whether the job of an id differs from this one by its folder alone, which was moved then
+     * @param earlier tells whether the job of an id is this one before its folder was moved, or before a default changed
      * @throws FlowCutException of type Config when it holds labels of another run
      */
-    void check(FileSystem files, String job, Predicate<String> moved) {
-        if (!isOf(files, job) && hasLabels(files) && !moved.test(owner(files, marker()))) {
+    void check(FileSystem files, String job, Predicate<String> earlier) {
+        if (!isOf(files, job) && hasLabels(files) && !earlier.test(owner(files, marker()))) {
             throw new FlowCutException(
                     ErrorType.CONFIG,
                     place

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Labels videos, by the method or by a trained model.
@@ -158,9 +159,21 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
 
     /** Looks whether the output folder is free for what is asked, or has its labels already. */
     static void check(JobOutput output, Storage storage, DatasetRequest request) {
-        Predicate<String> moved = owner -> RunManifest.all(storage.artifacts()).stream()
-                .anyMatch(run -> owner.equals(WorkflowIds.dataset(as(run, request))));
-        output.check(storage.files(), WorkflowIds.dataset(request), moved);
+        List<DatasetRequest> same = Stream.of(request.config(), request.config().withEarlierDefaults())
+                .map(config -> new DatasetRequest(
+                        request.name(),
+                        request.manifest(),
+                        request.videos(),
+                        config,
+                        request.output(),
+                        request.searchAttributes(),
+                        request.resumeFrom()))
+                .toList();
+        Predicate<String> earlier = owner -> same.stream()
+                .anyMatch(one -> owner.equals(WorkflowIds.dataset(one))
+                        || RunManifest.all(storage.artifacts()).stream()
+                                .anyMatch(run -> owner.equals(WorkflowIds.dataset(as(run, one)))));
+        output.check(storage.files(), WorkflowIds.dataset(request), earlier);
     }
 
     /** The same request for the folder of an earlier run, which may have been renamed since. */

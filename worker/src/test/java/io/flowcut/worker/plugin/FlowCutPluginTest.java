@@ -132,6 +132,12 @@ class FlowCutPluginTest {
             assertThat(out.resolve("run.json")).hasContent(run);
             assertThat(out.resolve(".flowcut/staging")).isEmptyDirectory();
             assertThat(label(service, nightly).state()).isEqualTo("doneWithSkippedVideos");
+            // The request of a version whose default kept all tracks is the same one.
+            LabelRequest released = nightly.with(Map.of("matching.minTrackScore", 0));
+            label(
+                    service,
+                    new LabelRequest(released.inputs(), released.output(), released.settings(), released.name(), true));
+            assertThat(label(service, nightly).state()).isEqualTo("doneWithSkippedVideos");
             assertThatThrownBy(() -> label(service, new LabelRequest(List.of("/else"), out.toString())))
                     .hasStackTraceContaining("/else: no such file or folder");
             factory.shutdown();

@@ -32,7 +32,10 @@ public record MatchingConfig(
         @Setting(value = "quality score that a mask must reach to be matched", min = 0, max = 1)
         double minMaskScore,
 
-        @Setting(value = "quality score that a track must reach to be in annotations.json", min = 0, max = 1)
+        @Setting(
+                value = "score that a track must reach to be in annotations.json; it estimates the IoU with the object",
+                min = 0,
+                max = 1)
         double minTrackScore) {
-    public static final MatchingConfig DEFAULT = new MatchingConfig(4, 0.5, 40, 3, 0.35, 0);
+    public static final MatchingConfig DEFAULT = new MatchingConfig(4, 0.5, 40, 3, 0.35, 0.3);
 }

@@ -30,6 +30,21 @@ public record PipelineConfig(
         outline = outline == null ? OutlineConfig.DEFAULT : outline;
     }
 
+    /** What the same request meant while {@code matching.minTrackScore} had the default 0: a nightly job keeps its folder over the upgrade. */
+    public PipelineConfig withEarlierDefaults() {
+        if (matching.minTrackScore() != MatchingConfig.DEFAULT.minTrackScore()) {
+            return this;
+        }
+        MatchingConfig before = new MatchingConfig(
+                matching.maxGap(),
+                matching.minIou(),
+                matching.relinkGap(),
+                matching.minTrackFrames(),
+                matching.minMaskScore(),
+                0);
+        return new PipelineConfig(chunk, flow, features, ncut, crf, before, prediction, dataset, outline);
+    }
+
     /** Settings with the outlines that are the default. */
     public PipelineConfig(
             ChunkConfig chunk,

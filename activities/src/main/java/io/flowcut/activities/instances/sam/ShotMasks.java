@@ -41,7 +41,12 @@ final class ShotMasks {
         List<ObjectTracker.Found> objects =
                 follower.process(shot.tracks().stream().map(PromptTrack::of).toList());
         if (objects.isEmpty()) {
-            return shot.masks();
+            // Identities from before say nothing beside those that SAM gives in other windows.
+            return shot.masks().stream()
+                    .map(frame -> frame.stream()
+                            .map(own -> new FrameMask(own.mask(), own.score(), own.colours()))
+                            .toList())
+                    .toList();
         }
         List<List<FrameMask>> frames = new ArrayList<>();
         int allowed = 0;
@@ -71,7 +76,7 @@ final class ShotMasks {
                         outline,
                         score,
                         ColourMeter.process(shot.pictures().get(frame), outline.decode()),
-                        new Identity(shot.first(), i)));
+                        new Identity(shot.first(), i, true)));
             }
         }
         Rle taken = Rle.merge(voted, false);

@@ -108,7 +108,7 @@ class ShotMasksTest {
         allShow(frames, LEFT, RIGHT);
         assertThat(frames.get(7))
                 .extracting(FrameMask::identity)
-                .containsExactly(new Identity(0, 0), new Identity(0, 1));
+                .containsExactly(new Identity(0, 0, true), new Identity(0, 1, true));
     }
 
     @Test

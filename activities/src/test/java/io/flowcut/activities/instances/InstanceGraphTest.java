@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.foreground.FrameTokens;
+import io.flowcut.activities.foreground.MotionEvidence;
 import io.flowcut.activities.foreground.ObjectnessNetwork;
-import io.flowcut.activities.instances.Trajectories.Trajectory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class TrajectoriesTest {
+class InstanceGraphTest {
     private static final int WIDTH = 60;
     private static final int HEIGHT = 40;
 
@@ -21,7 +21,7 @@ class TrajectoriesTest {
     private final float[][] forward;
     private final float[][] backward;
 
-    TrajectoriesTest() {
+    InstanceGraphTest() {
         int frames = 12;
         objects = new float[frames][WIDTH * HEIGHT];
         forward = new float[frames][2 * WIDTH * HEIGHT];
@@ -69,22 +69,32 @@ class TrajectoriesTest {
             tokens.add(new FrameTokens(
                     HEIGHT, WIDTH, new float[0], new float[0], new float[0], t == 0 ? embeddings : new float[0]));
         }
-        return new Trajectories(WIDTH, HEIGHT).process(objects, flows, new InstanceEmbeddings(tokens, WIDTH, HEIGHT));
+        List<MotionEvidence.Evidence> evidence = flows.stream()
+                .map(flow ->
+                        new MotionEvidence.Evidence(new float[0], flow.forward(), Optional.empty(), Optional.empty()))
+                .toList();
+        List<Trajectory> points = new PointTracker(WIDTH, HEIGHT).process(objects, flows, evidence);
+        // Specks of a few points make no mask.
+        return new InstanceGraph(new InstanceEmbeddings(tokens, WIDTH, HEIGHT))
+                .process(points).stream()
+                        .filter(instance ->
+                                instance.stream().mapToInt(Trajectory::frames).sum() > 4 * objects.length)
+                        .toList();
     }
 
     @Test
     void touchingObjectsThatMoveApartLaterAreTwoFromTheStart() {
         add(10, 9, 12, 10, (x, y, t) -> new double[] {x + t, y});
-        add(10, 20, 12, 10, (x, y, t) -> new double[] {x + t + 2 * Math.max(0, t - 6), y});
-        List<List<Float>> rows = found().stream()
+        add(10, 20, 12, 10, (x, y, t) -> new double[] {x + t, y + 1.5 * Math.max(0, t - 5)});
+        // Points on the boundary between them are lost when they part.
+        assertThat(found())
                 .map(object -> object.stream()
-                        .map(one -> one.y(one.first()))
+                        .filter(one -> one.frames() == objects.length)
+                        .map(one -> one.y(0))
                         .distinct()
                         .sorted()
                         .toList())
-                .toList();
-        assertThat(rows)
-                .containsExactlyInAnyOrder(List.of(10f, 12f, 14f, 16f, 18f), List.of(20f, 22f, 24f, 26f, 28f, 30f));
+                .containsExactlyInAnyOrder(List.of(10f, 12f, 14f, 16f, 18f), List.of(22f, 24f, 26f, 28f, 30f));
     }
 
     @Test
@@ -98,8 +108,10 @@ class TrajectoriesTest {
         assertThat(found(embeddings))
                 .hasSize(2)
                 .allSatisfy(object -> assertThat(object)
-                        .extracting(one -> one.x(0) < 22)
-                        .containsOnly(object.get(0).x(0) < 22));
+                        .extracting(one -> one.x(one.first()) - one.first() < 22)
+                        .containsOnly(object.get(0).x(object.get(0).first())
+                                        - object.get(0).first()
+                                < 22));
     }
 
     @Test
@@ -129,6 +141,20 @@ class TrajectoriesTest {
             }
         }
         assertThat(found()).hasSize(2);
+    }
+
+    @Test
+    void aLimbThatCannotBeFollowedBelongsToItsBody() {
+        add(10, 9, 12, 20, (x, y, t) -> new double[] {x + t, y});
+        for (int t = 4; t < 8; t++) {
+            for (int row = 14 + 2 * (t % 3); row < 18 + 2 * (t % 3); row++) {
+                Arrays.fill(objects[t], row * WIDTH + 22 + t, row * WIDTH + 34 + t, 1);
+                Arrays.fill(forward[t], 2 * (row * WIDTH + 22 + t), 2 * (row * WIDTH + 34 + t), 1);
+            }
+        }
+        assertThat(found())
+                .singleElement()
+                .satisfies(body -> assertThat(body).anyMatch(point -> point.x(point.first()) > 35));
     }
 
     @Test

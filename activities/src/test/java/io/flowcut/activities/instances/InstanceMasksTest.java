@@ -11,7 +11,7 @@ import io.flowcut.activities.video.PlaneFilter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class TouchingObjectsTest {
+class InstanceMasksTest {
     @Test
     void whatMovesScoresAboveASurerObjectThatStandsStill() {
         NativeLibraries.load();
@@ -27,11 +27,15 @@ class TouchingObjectsTest {
         }
         List<FrameTokens> tokens = shot.tokens();
         try (PlaneFilter filter = new PlaneFilter()) {
-            List<CoarseMask> masks = new TouchingObjects(height, width, filter)
-                    .process(values, shot.cells(), new MotionEvidence(filter).process(shot.cells(), tokens), tokens)
+            List<CoarseMask> masks = new InstanceMasks(height, width, shot.cells(), filter)
+                    .process(values, new MotionEvidence(filter).process(shot.cells(), tokens), tokens, 240)
                     .get(2)
                     .masks();
-            assertThat(masks).hasSize(2);
+            assertThat(masks)
+                    .extracting(CoarseMask::identity)
+                    .hasSize(2)
+                    .doesNotHaveDuplicates()
+                    .allMatch(one -> one.since() == 240);
             int still = masks.get(0).tokens()[0] == 1 ? 0 : 1;
             assertThat(masks.get(1 - still).score())
                     .isGreaterThan(masks.get(still).score());
