@@ -31,7 +31,7 @@ final class DatasetCard {
         titles.put("framesOfVideos", "Length of the videos in frames");
         titles.put("framesBetween", "Frames from one frame of a segment to the next");
         titles.put("objectsOfSegments", "Objects of a segment");
-        titles.put("shareOfPicture", "Share of the picture that an instance covers");
+        titles.put("shareOfPicture", "Share of the image that an instance covers");
         titles.put("score", "Quality score of the instances");
         return titles;
     }
@@ -117,7 +117,7 @@ final class DatasetCard {
         text.append("\n## How it was selected\n\n");
         text.append(String.format(
                 Locale.ROOT,
-                "IoU of neighbouring masks above %s, quality score at least %s, each mask at least %s of the picture,"
+                "IoU of neighbouring masks above %s, quality score at least %s, each mask at least %s of the image,"
                         + " %s of the videos for validation (seed %d). Digest %s.\n",
                 config.minIou(),
                 config.minScore(),

@@ -245,11 +245,11 @@ public final class PalettePng {
         int width = png.getInt(16);
         int height = png.getInt(20);
         if (width < 1 || height < 1 || (long) width * height > MAX_PIXELS) {
-            throw badInput(source, "the picture is empty or too large: " + width + "x" + height);
+            throw badInput(source, "the image is empty or too large: " + width + "x" + height);
         }
         int depth = png.get(24);
         if ((png.get(COLOUR) != PALETTE && png.get(COLOUR) != GREY) || depth < 1 || depth > 8) {
-            throw badInput(source, "not a picture of labels: it has neither a palette nor 8-bit grey levels");
+            throw badInput(source, "not an image of labels: it has neither a palette nor 8-bit grey levels");
         }
         if (packed * MAX_PACKING < (long) height * (((long) width * depth + 7) / 8)) {
             throw badInput(source, "not a readable PNG: too few data for " + width + "x" + height + " pixels");

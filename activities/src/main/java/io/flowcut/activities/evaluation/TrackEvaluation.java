@@ -101,7 +101,8 @@ public final class TrackEvaluation {
             Path tracks = foundFiles.get(frame);
             if (tracks == null) {
                 throw badInput(
-                        found.resolve(frame + ".png").toString(), "missing; every frame of the truth needs a picture");
+                        found.resolve(frame + ".png").toString(),
+                        "missing; every frame of the ground truth needs an image");
             }
             LabelMap labels = foundMasks.read(tracks);
             if (labels.width() != first.width() || labels.height() != first.height()) {

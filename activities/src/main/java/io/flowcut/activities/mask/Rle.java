@@ -244,7 +244,7 @@ public final class Rle {
      */
     public void paint(byte[] target, byte value) {
         if (target.length != width * height) {
-            throw new IllegalArgumentException("not a picture of " + width + "x" + height);
+            throw new IllegalArgumentException("not an image of " + width + "x" + height);
         }
         forEachPixel(pixel -> target[pixel] = value);
     }

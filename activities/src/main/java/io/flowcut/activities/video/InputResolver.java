@@ -74,7 +74,7 @@ public final class InputResolver {
             case VIDEO -> sink.accept(Found.at(place, InputKind.stem(name), place));
             case MANIFEST -> manifests.read(place, sink);
             case PICTURE ->
-                throw FlowCutException.badInput(shown, "a single picture; give the folder that holds the frames");
+                throw FlowCutException.badInput(shown, "a single image; give the folder that holds the frames");
             case OTHER ->
                 throw FlowCutException.badInput(shown, "a file of unknown kind; looked for " + InputKind.LOOKED_FOR);
         }

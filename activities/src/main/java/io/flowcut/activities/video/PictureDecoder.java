@@ -73,11 +73,10 @@ final class PictureDecoder {
             int rows = JpegRows.count(file, content, size.height());
             if (size.height() - rows > Math.max(LAST_ROWS, LAST_PART * size.height())) {
                 throw FlowCutException.badInput(
-                        file,
-                        "the picture is truncated, only " + rows + " of its " + size.height() + " rows are there");
+                        file, "the image is truncated, only " + rows + " of its " + size.height() + " rows are there");
             }
         } catch (IOException | IndexOutOfBoundsException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the picture is truncated", e);
+            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the image is truncated", e);
         }
     }
 
@@ -118,13 +117,13 @@ final class PictureDecoder {
             Mat decoded = opencv_imgcodecs.imdecode(encoded, flags);
             if (decoded.empty()) {
                 decoded.close();
-                throw FlowCutException.badInput(file, "the picture is damaged and cannot be decoded");
+                throw FlowCutException.badInput(file, "the image is damaged and cannot be decoded");
             }
             return decoded;
         } catch (FlowCutException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the picture is damaged and cannot be decoded", e);
+            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the image is damaged and cannot be decoded", e);
         }
     }
 

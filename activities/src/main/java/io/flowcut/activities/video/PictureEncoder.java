@@ -31,7 +31,7 @@ public final class PictureEncoder {
                 IntPointer settings = new IntPointer(setting, value)) {
             opencv_imgproc.cvtColor(picture, picture, opencv_imgproc.COLOR_RGB2BGR);
             if (!opencv_imgcodecs.imencode(ending, picture, encoded, settings)) {
-                throw new IllegalStateException("a picture cannot be written as " + ending);
+                throw new IllegalStateException("an image cannot be written as " + ending);
             }
             byte[] file = new byte[(int) encoded.limit()];
             encoded.get(file);

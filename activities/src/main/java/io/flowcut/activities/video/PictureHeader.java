@@ -87,7 +87,7 @@ record PictureHeader(FrameSize size, Orientation orientation, boolean deep, int 
             crc.reset();
             crc.update(content, at + 4, length + 4);
             if ((int) crc.getValue() != int32(content, at + 8 + length)) {
-                throw FlowCutException.badInput(file, "the PNG picture is damaged (checksum)");
+                throw FlowCutException.badInput(file, "the PNG image is damaged (checksum)");
             }
             if (type == chunk("IHDR") && length == 13) {
                 size = new FrameSize(int32(content, at + 8), int32(content, at + 12));
@@ -178,13 +178,13 @@ record PictureHeader(FrameSize size, Orientation orientation, boolean deep, int 
     private static PictureHeader checked(
             String file, @Nullable FrameSize size, Orientation orientation, boolean deep, int end, boolean complete) {
         if (size == null || size.width() < 1 || size.height() < 1) {
-            throw FlowCutException.badInput(file, "the picture has no size or no data");
+            throw FlowCutException.badInput(file, "the image has no size or no data");
         }
         return new PictureHeader(size, orientation, deep, end, complete);
     }
 
     private static FlowCutException truncated(String file) {
-        return FlowCutException.badInput(file, "the picture is truncated");
+        return FlowCutException.badInput(file, "the image is truncated");
     }
 
     private static int chunk(String type) {

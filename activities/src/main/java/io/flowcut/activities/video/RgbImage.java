@@ -12,7 +12,7 @@ public record RgbImage(int width, int height, byte[] pixels) {
     public RgbImage {
         if (width < 1 || height < 1 || pixels.length != 3 * width * height) {
             throw new IllegalArgumentException(
-                    "not a picture of " + width + "x" + height + ": " + pixels.length + " bytes");
+                    "not an image of " + width + "x" + height + ": " + pixels.length + " bytes");
         }
     }
 

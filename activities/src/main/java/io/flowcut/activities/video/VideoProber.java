@@ -172,7 +172,7 @@ public final class VideoProber {
         List<String> warnings = new ArrayList<>();
         if (distinct == 1) {
             warnings.add((frames == 1 ? "one frame only" : "nothing moves in all " + frames + " frames")
-                    + ": there is no flow, masks follow the picture alone");
+                    + ": there is no flow, masks follow the image alone");
         }
         if (Math.min(width, height) < SMALLEST_USEFUL) {
             warnings.add(width + "x" + height + " is small; masks will be coarse");

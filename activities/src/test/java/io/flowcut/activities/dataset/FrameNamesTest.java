@@ -47,7 +47,7 @@ class FrameNamesTest {
     private record NamedFrames(String[] names, boolean[] closed) implements FrameSource {
         @Override
         public RgbImage read(int index) {
-            throw new UnsupportedOperationException("names need no pictures");
+            throw new UnsupportedOperationException("names need no images");
         }
 
         @Override

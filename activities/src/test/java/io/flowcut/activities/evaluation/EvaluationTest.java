@@ -121,7 +121,7 @@ class EvaluationTest {
         assertThatThrownBy(() -> TrackEvaluation.of(folder, folder)).isInstanceOf(FlowCutException.class);
         assertThatThrownBy(() -> TrackEvaluation.of(folder.resolve("none"), folder))
                 .isInstanceOf(FlowCutException.class);
-        Files.writeString(folder.resolve("00000.png"), "no picture");
+        Files.writeString(folder.resolve("00000.png"), "no image");
         assertThatThrownBy(() -> TrackEvaluation.of(folder, folder))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("00000.png");
@@ -194,7 +194,7 @@ class EvaluationTest {
         write(truth, "0", labels(new int[] {1, 0, 0, 2}));
         write(truth, "2", labels(new int[] {1, 4, 4, 6}));
         // Some systems put such a file beside each one.
-        Files.writeString(truth.resolve("._0.png"), "no picture");
+        Files.writeString(truth.resolve("._0.png"), "no image");
         TrackEvaluation.Result evaluation = TrackEvaluation.of(truth, found);
         assertThat(evaluation.frames()).isEqualTo(2);
         assertThat(evaluation.meanJ()).isEqualTo(0.5);

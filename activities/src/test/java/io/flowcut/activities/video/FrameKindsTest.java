@@ -187,7 +187,7 @@ class FrameKindsTest {
                 .isLessThan(5);
 
         Files.write(folder.resolve("0." + ending), new byte[0]);
-        Files.writeString(folder.resolve("3." + ending), "no picture");
+        Files.writeString(folder.resolve("3." + ending), "no image");
         Files.delete(folder.resolve("4." + ending));
         Files.createSymbolicLink(folder.resolve("4." + ending), folder.resolve("nowhere"));
         assertThat(probe().warnings())

@@ -98,7 +98,7 @@ class InputResolverTest {
         badInput(() -> resolve("text.txt/frames"), "no such file");
         badInput(() -> resolve("text.txt"), "unknown kind");
         badInput(() -> resolve("noending"), "unknown kind");
-        badInput(() -> resolve("one.png"), "single picture");
+        badInput(() -> resolve("one.png"), "single image");
         badInput(() -> resolve("mixed"), "mixed", "0.jpg", "clip.mp4");
         badInput(() -> resolve("nested"), "nested", "more");
         badInput(() -> resolver.resolve(List.of("s3:/clip.mp4")), "s3:/clip.mp4", "s3://bucket/prefix");

@@ -68,7 +68,7 @@ public final class DemoClip {
     public record Frame(RgbImage image, byte[] labels) {
         public Frame {
             if (labels.length != image.width() * image.height()) {
-                throw new IllegalArgumentException("labels do not fit the picture");
+                throw new IllegalArgumentException("labels do not fit the image");
             }
         }
     }

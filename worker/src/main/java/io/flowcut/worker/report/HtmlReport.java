@@ -173,7 +173,7 @@ public final class HtmlReport {
     private static List<String> notes(int videos, int shown) {
         List<String> notes = new ArrayList<>();
         if (shown < videos) {
-            notes.add("pictures of the first " + shown + " of " + videos + " videos are on this page");
+            notes.add("images of the first " + shown + " of " + videos + " videos are on this page");
         }
         if (videos > MAX_LISTED) {
             notes.add("the first " + MAX_LISTED + " of " + videos + " videos are listed; run.json lists all");

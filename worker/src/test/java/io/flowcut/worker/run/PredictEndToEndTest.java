@@ -117,7 +117,7 @@ class PredictEndToEndTest {
 
         // A video that cannot be read is skipped, and reported.
         for (Path frame : FileTree.files(folder.resolve("clips/video1"))) {
-            Files.writeString(frame, "no picture");
+            Files.writeString(frame, "no image");
         }
         assertThat(predict()).isEqualTo(ExitCode.DONE_WITH_SKIPPED_VIDEOS);
         assertThat(lastLine().path("skippedVideos").asInt()).isEqualTo(1);

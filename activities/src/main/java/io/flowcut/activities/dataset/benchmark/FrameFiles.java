@@ -136,13 +136,13 @@ public final class FrameFiles {
             }
             Iterator<ImageReader> readers = ImageIO.getImageReaders(stream);
             if (!readers.hasNext()) {
-                throw badInput(file.toString(), "not a JPEG, PNG or BMP picture");
+                throw badInput(file.toString(), "not a JPEG, PNG or BMP image");
             }
             ImageReader reader = readers.next();
             try {
                 reader.setInput(stream, true, true);
                 if ((long) reader.getWidth(0) * reader.getHeight(0) > MAX_PIXELS) {
-                    throw badInput(file.toString(), "the picture is too large");
+                    throw badInput(file.toString(), "the image is too large");
                 }
                 return reader.read(0);
             } finally {
@@ -152,7 +152,7 @@ public final class FrameFiles {
             throw e;
         } catch (IOException | RuntimeException e) {
             // The readers of the JDK answer some damaged pictures with unchecked exceptions.
-            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": not a readable picture: " + e.getMessage(), e);
+            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": not a readable image: " + e.getMessage(), e);
         }
     }
 }

@@ -82,7 +82,7 @@ final class MaskFolders implements LabelledDataset {
             frame++;
         }
         if (!masks.isEmpty()) {
-            throw badInput(masks.values().iterator().next().toString(), "there is no picture of this name");
+            throw badInput(masks.values().iterator().next().toString(), "there is no image of this name");
         }
         byLabel.forEach(
                 (label, list) -> consumer.accept(new LabelledTrack(label, VisFile.FOREGROUND.id(), 1, false, list)));

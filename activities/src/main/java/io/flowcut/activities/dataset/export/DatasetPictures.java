@@ -78,7 +78,7 @@ public final class DatasetPictures {
         if (source == null) {
             return frame -> opaque(FrameFiles.picture(dataset.picture(video, frame)
                     .orElseThrow(() -> FlowCutException.badInput(
-                            video.name(), "the dataset has no pictures of its frames, which this format needs"))));
+                            video.name(), "the dataset has no images of its frames, which this format needs"))));
         }
         VideoInfo info = labelled(source);
         FrameSource frames = VideoIndex.open(info, storage);

@@ -86,14 +86,14 @@ public final class DoubtfulTracks {
         }
         if (!shots.contains(first.frame()) && isInside(first, video)) {
             doubt += 0.25;
-            why.add("appears in the middle of the picture");
+            why.add("appears in the middle of the image");
         }
         if (shots.contains(last.frame() + 1)) {
             doubt += 0.1;
             why.add("is cut off by the end of its shot");
         } else if (last.frame() < video.frames() - 1 && isInside(last, video)) {
             doubt += 0.25;
-            why.add("is lost in the middle of the picture");
+            why.add("is lost in the middle of the image");
         }
         return new Doubt(video, track.id(), first.frame(), last.frame(), doubt, String.join("; ", why));
     }

@@ -157,7 +157,8 @@ public final class VisFile {
             if (named.size() != 1) {
                 throw badInput(
                         file.toString(),
-                        place + "the truth has " + (named.isEmpty() ? "no video " : "several videos ") + video.name());
+                        place + "the ground truth has " + (named.isEmpty() ? "no video " : "several videos ")
+                                + video.name());
             }
             return new Entry(
                     entry.index(),

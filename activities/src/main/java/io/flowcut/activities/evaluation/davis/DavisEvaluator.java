@@ -62,7 +62,7 @@ public final class DavisEvaluator {
         for (Truth sequence : truth) {
             Path folder = found.resolve(sequence.name());
             if (!Files.isDirectory(folder)) {
-                throw badInput(folder.toString(), "no such folder; every sequence of the truth needs one");
+                throw badInput(folder.toString(), "no such folder; every sequence of the ground truth needs one");
             }
             sequences.add(evaluate(sequence, folder));
         }
@@ -105,13 +105,13 @@ public final class DavisEvaluator {
     /** Reads a found frame, which must have the size of its truth. */
     static LabelMap readFound(Path file, LabelMap truth) {
         if (!Files.isRegularFile(file)) {
-            throw badInput(file.toString(), "missing; every frame of the truth needs a picture");
+            throw badInput(file.toString(), "missing; every frame of the ground truth needs an image");
         }
         LabelMap found = new PalettePng().read(file);
         if (found.width() != truth.width() || found.height() != truth.height()) {
             throw badInput(
                     file.toString(),
-                    found.width() + "x" + found.height() + ", but its truth is " + truth.width() + "x"
+                    found.width() + "x" + found.height() + ", but its ground truth is " + truth.width() + "x"
                             + truth.height());
         }
         return found;
@@ -124,7 +124,7 @@ public final class DavisEvaluator {
         if (proposals > limit) {
             String allowed = task == Task.UNSUPERVISED
                     ? "; at most " + limit + " objects may be proposed"
-                    : ", but the first frame of the truth has objects up to " + limit;
+                    : ", but the first frame of the ground truth has objects up to " + limit;
             throw badInput(file.toString(), "holds the label " + proposals + allowed);
         }
         // As the official evaluator has it, which does not pass void pixels on in the semi-supervised task.

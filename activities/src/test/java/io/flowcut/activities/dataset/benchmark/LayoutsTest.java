@@ -97,7 +97,7 @@ class LayoutsTest {
         labels("Annotations/480p/bear/00009.png", 4, 0, 1, 1, 2, 0, 0, 0, 2);
         assertThatThrownBy(() -> tracks(dataset, 0))
                 .hasMessageContaining("00009.png")
-                .hasMessageContaining("no picture");
+                .hasMessageContaining("no image");
     }
 
     @Test
@@ -207,7 +207,7 @@ class LayoutsTest {
         for (int frame = 0; frame < 30; frame++) {
             labels("a/" + frame + ".png", 2, 1, 0);
             picture("a/" + frame + ".jpg", 2, 1, "jpg");
-            text("a/._" + frame + ".png", "no picture");
+            text("a/._" + frame + ".png", "no image");
         }
         assertThat(open().videos())
                 .singleElement()

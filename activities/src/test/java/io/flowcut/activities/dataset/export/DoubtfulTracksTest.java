@@ -68,8 +68,8 @@ class DoubtfulTracksTest {
         assertThat(DoubtfulTracks.worst(video, shots, 5))
                 .extracting(DoubtfulTracks.Doubt::toString)
                 .containsExactly(
-                        "film: track 3, frames 12-15: low score 0.20; only 4 frames; appears in the middle of the picture;"
-                                + " is lost in the middle of the picture",
+                        "film: track 3, frames 12-15: low score 0.20; only 4 frames; appears in the middle of the image;"
+                                + " is lost in the middle of the image",
                         "film: track 4, frames 10-19: size changes 4.0 times at frame 14",
                         "film: track 1, frames 0-9: is cut off by the end of its shot");
         assertThat(DoubtfulTracks.worst(video, shots, 1)).hasSize(1);
