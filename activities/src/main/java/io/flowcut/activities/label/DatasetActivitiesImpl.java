@@ -100,6 +100,7 @@ public final class DatasetActivitiesImpl implements DatasetActivities {
         for (VideoResult video : outcomes.labelled(result.outcomes())) {
             VideoInfo info = video.info();
             others.remove(info.source().videoId());
+            progress.finished(0);
             boolean whole = written.count(info) == info.frames();
             if (!whole || (checked.has(info) && !checked.wereFoundQuickly(info, written.oldest(info)))) {
                 export.process(video, output, progress);

@@ -6,11 +6,11 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseInputStream;
@@ -237,19 +237,18 @@ final class S3Files implements FileSystem {
         if (sources.isEmpty()) {
             return;
         }
-        Set<Location> targets = new HashSet<>();
-        sources.forEach(source -> targets.add(to.resolve(source.location().in(from))));
+        Map<Location, String> others = new HashMap<>();
+        walk(to, entry -> others.put(entry.location(), entry.stamp()));
+        // What has the same ETag is there already: a retry goes on where the attempt before it ended.
+        sources.removeIf(source -> {
+            String there = others.remove(to.resolve(source.location().in(from)));
+            return there != null && there.equals(source.stamp());
+        });
         Parallel.forEach(
                 COPIED_AT_A_TIME,
                 sources,
                 source -> copy(source, to.resolve(source.location().in(from))));
-        List<Location> others = new ArrayList<>();
-        walk(to, entry -> {
-            if (!targets.contains(entry.location())) {
-                others.add(entry.location());
-            }
-        });
-        delete(others);
+        delete(others.keySet());
     }
 
     /** {@inheritDoc} One at a time: many services refuse the call for many, or want another checksum than AWS. */
