@@ -32,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -133,10 +134,9 @@ class FlowCutPluginTest {
             assertThat(out.resolve(".flowcut/staging")).isEmptyDirectory();
             assertThat(label(service, nightly).state()).isEqualTo("doneWithSkippedVideos");
             // The request of a version whose default kept all tracks is the same one.
-            LabelRequest released = nightly.with(Map.of("matching.minTrackScore", 0));
-            label(
-                    service,
-                    new LabelRequest(released.inputs(), released.output(), released.settings(), released.name(), true));
+            Map<String, Object> released = new HashMap<>(QUICK);
+            released.put("matching.minTrackScore", 0);
+            label(service, new LabelRequest(nightly.inputs(), nightly.output(), released, nightly.name(), true));
             assertThat(label(service, nightly).state()).isEqualTo("doneWithSkippedVideos");
             assertThatThrownBy(() -> label(service, new LabelRequest(List.of("/else"), out.toString())))
                     .hasStackTraceContaining("/else: no such file or folder");
