@@ -3,7 +3,6 @@ package io.flowcut.activities.matching;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.mask.Rle;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * How much each cell of the grid that flow is known on belongs to a mask, in [0, 1]; a cell is inside above one half.
@@ -79,10 +78,5 @@ record GridMask(int width, int height, float[] values, int area) {
             shared += values[i] > INSIDE && other.values[i] > INSIDE ? 1 : 0;
         }
         return shared == 0 ? 0 : (double) shared / (area + other.area - shared);
-    }
-
-    /** The cells inside. */
-    int[] cells() {
-        return IntStream.range(0, values.length).filter(i -> values[i] > INSIDE).toArray();
     }
 }
