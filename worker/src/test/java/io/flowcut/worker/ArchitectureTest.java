@@ -118,7 +118,7 @@ class ArchitectureTest {
             .resideInAPackage("io.flowcut.activities.models.runtime")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("..dinov2..", "..sam2..", "..mask2former..", "..foreground..");
+            .resideInAnyPackage("..dinov2..", "..sam2..", "..siglip..", "..mask2former..", "..foreground..");
 
     @ArchTest
     static void everyPackageSaysWhatItIsFor(JavaClasses classes) {

@@ -86,6 +86,35 @@ public final class WeightsFile {
     }
 
     /**
+     * Reads some rows of an array that is too large to be read whole.
+     *
+     * @param rows indices along its first axis
+     * @return (rows, numbers of a row)
+     * @throws FlowCutException of type BadInput when there is no such array of floats, or no such row
+     */
+    public static Tensor rows(Path file, String name, long[] rows) {
+        try (FileChannel in = open(file)) {
+            Place all = places(file, in).get(name);
+            if (all == null || !FLOATS.containsKey(all.type()) || all.shape().length == 0 || all.length() == 0) {
+                throw FlowCutException.badInput(file.toString(), "the weights " + name + " are missing");
+            }
+            int bytes = (int) (all.length() / all.shape()[0]);
+            int width = bytes / FLOATS.get(all.type());
+            float[] values = new float[rows.length * width];
+            for (int i = 0; i < rows.length; i++) {
+                if (rows[i] < 0 || rows[i] >= all.shape()[0]) {
+                    throw FlowCutException.badInput(file.toString(), "the weights " + name + " have no row " + rows[i]);
+                }
+                Place row = new Place(all.type(), new long[] {width}, all.from() + rows[i] * bytes, bytes);
+                System.arraycopy(row.read(in), 0, values, i * width, width);
+            }
+            return new Tensor(new long[] {rows.length, width}, values);
+        } catch (IOException | UncheckedIOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    /**
      * Writes arrays.
      *
      * @throws FlowCutException of type Storage when the file cannot be written

@@ -3,13 +3,16 @@ package io.flowcut.activities.models.runtime;
 import ai.djl.engine.Engine;
 import ai.djl.engine.EngineException;
 import ai.djl.engine.StandardCapabilities;
+import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtProvider;
 import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -87,6 +90,25 @@ public final class Engines {
         Engine engine = load(name);
         // DJL names the version of ONNX Runtime that it was built with, not the one that runs.
         return name.equals(ONNX_RUNTIME) ? OrtEnvironment.getEnvironment().getVersion() : engine.getVersion();
+    }
+
+    /**
+     * Splits texts into token ids with Hugging Face's tokenizers, which DJL brings and which obey the same settings as its engines.
+     *
+     * @param file tokenizer.json
+     * @param length each text is padded or cut to this many tokens
+     * @throws FlowCutException of type MissingModel when the file is no tokenizer, NativeLibrary when the library does not load
+     */
+    public List<long[]> tokenize(Path file, List<String> texts, int length) {
+        Map<String, String> options =
+                Map.of("padding", "max_length", "truncation", "true", "maxLength", Integer.toString(length));
+        try (HuggingFaceTokenizer tokenizer = HuggingFaceTokenizer.newInstance(file, options)) {
+            return texts.stream().map(text -> tokenizer.encode(text).getIds()).toList();
+        } catch (EngineException | LinkageError e) {
+            throw NativeLibraries.failure("the tokenizer", e);
+        } catch (IOException | RuntimeException e) {
+            throw new FlowCutException(ErrorType.MISSING_MODEL, file + ": not a tokenizer: " + e.getMessage(), e);
+        }
     }
 
     /** Whether an engine loads without being fetched first. */

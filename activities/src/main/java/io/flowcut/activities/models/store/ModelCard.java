@@ -186,6 +186,8 @@ public record ModelCard(
         FEATURES,
         /** An image and prompts for an object in; its mask out. */
         OUTLINE,
+        /** An image or a phrase in; its embedding out, in a space that both share. */
+        CLASSES,
         /** The cues of a frame (1, 16, H, W) in, its foreground (1, 1, H, W) out. Only the shipped one is used. */
         FUSION;
 

@@ -20,6 +20,9 @@ public record TransformersConfig(String architecture, ModelCard.Kind kind, int p
     /** The file, which lies beside the weights. */
     public static final String FILE = "config.json";
 
+    /** Lies beside the weights of a network that reads text. */
+    public static final String TOKENIZER = "tokenizer.json";
+
     /** The architectures that the program computes by itself. */
     private static final Map<String, ModelCard.Kind> KNOWN = new TreeMap<>(Map.of(
             "dinov2",
@@ -27,7 +30,9 @@ public record TransformersConfig(String architecture, ModelCard.Kind kind, int p
             "dinov2_with_registers",
             ModelCard.Kind.FEATURES,
             "sam2_video",
-            ModelCard.Kind.OUTLINE));
+            ModelCard.Kind.OUTLINE,
+            "siglip",
+            ModelCard.Kind.CLASSES));
 
     /**
      * Reads it.

@@ -57,6 +57,11 @@ public final class HubModels {
         Path config = folder.resolve(TransformersConfig.FILE);
         Files.copy(about.file(TransformersConfig.FILE), config);
         TransformersConfig network = TransformersConfig.of(config);
+        if (network.kind() == ModelCard.Kind.CLASSES) {
+            String name = TransformersConfig.TOKENIZER;
+            Files.copy(
+                    source.fetch(model, about.commit(), List.of(name), progress).file(name), folder.resolve(name));
+        }
         Path file = folder.resolve(WEIGHTS);
         fetchWeights(source, about, file);
         return new ModelCard(

@@ -143,6 +143,9 @@ public final class ModelAdder {
         if (card.file().endsWith(ModelFolder.Engine.WEIGHTS.suffix())) {
             others.add(TransformersConfig.FILE);
         }
+        if (card.kind() == ModelCard.Kind.CLASSES) {
+            others.add(TransformersConfig.TOKENIZER);
+        }
         for (GoldenPair golden : card.goldens()) {
             others.addAll(golden.inputs());
             others.add(golden.output());

@@ -108,6 +108,7 @@ public final class ModelTrial {
                 case FLOW -> new FlowTrial(runtime, path, flow.maxSide()).run(card.input(), random);
                 case FEATURES -> new FeaturesTrial(runtime, path, size(card)).run(card.input(), random);
                 case OUTLINE -> new SamTrial(runtime, path).run();
+                case CLASSES -> new ClassesTrial(runtime, path).run();
                 case FUSION -> Finding.wrong("it is a fusion network, and FlowCut uses only the one that it ships");
             };
         } catch (FlowCutException e) {

@@ -1,0 +1,49 @@
+package io.flowcut.activities.models.siglip;
+
+import ai.djl.ndarray.NDArray;
+import io.flowcut.activities.models.layers.Attention;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layers.Dense;
+import io.flowcut.activities.models.layers.Layers.LayerNormalization;
+import io.flowcut.activities.models.layers.Pass;
+
+/** One block of either transformer: self-attention, then a feed-forward network. */
+final class EncoderBlock extends Layer {
+
+    private final TowerConfig config;
+    private final LayerNormalization before;
+    private final Dense queries;
+    private final Dense keys;
+    private final Dense values;
+    private final Dense output;
+    private final LayerNormalization between;
+    private final FeedForward feedForward;
+
+    EncoderBlock(TowerConfig config) {
+        this.config = config;
+        int width = config.width();
+        before = part("layer_norm1", config.normalization());
+        queries = part("self_attn.q_proj", TowerConfig.dense(width, width));
+        keys = part("self_attn.k_proj", TowerConfig.dense(width, width));
+        values = part("self_attn.v_proj", TowerConfig.dense(width, width));
+        output = part("self_attn.out_proj", TowerConfig.dense(width, width));
+        between = part("layer_norm2", config.normalization());
+        feedForward = part("mlp", new FeedForward(config));
+    }
+
+    /** (B, N, C) to the same. Nothing but the result stays in memory. */
+    NDArray apply(Pass outer, NDArray input) {
+        return outer.apart(input, (pass, tokens) -> {
+            NDArray x = tokens.add(attend(pass, before.apply(pass, tokens)));
+            return x.add(feedForward.apply(pass, between.apply(pass, x)));
+        });
+    }
+
+    private NDArray attend(Pass pass, NDArray x) {
+        NDArray mixture = Attention.attend(
+                config.splitHeads(queries.applyToMany(pass, x)),
+                config.splitHeads(keys.applyToMany(pass, x)),
+                config.splitHeads(values.applyToMany(pass, x)));
+        return output.applyToMany(pass, mixture.swapAxes(1, 2).reshape(x.getShape()));
+    }
+}

@@ -1,0 +1,87 @@
+package io.flowcut.activities.models.siglip;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Parameter;
+import ai.djl.nn.convolutional.Conv2d;
+import ai.djl.nn.core.Linear;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layers.Dense;
+import io.flowcut.activities.models.layers.Layers.LayerNormalization;
+import io.flowcut.activities.models.layers.Pass;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The vision transformer, which ends in attention pooling. Weights have the names that they have on the Hugging Face hub. */
+final class ImageTower extends Layer {
+
+    private static final Start NOTHING = Start.constant(0);
+
+    private final TowerConfig config;
+    private final Shape patch;
+    private final Parameter patches;
+    private final Parameter patchBias;
+    private final Parameter positions;
+    private final List<EncoderBlock> blocks = new ArrayList<>();
+    private final LayerNormalization last;
+    private final Parameter probe;
+    private final Parameter projections;
+    private final Parameter projectionBias;
+    private final Dense pooled;
+    private final LayerNormalization pooledNormalization;
+    private final FeedForward feedForward;
+
+    /** @param grid patches along a side of the image */
+    ImageTower(TowerConfig config, int patch, int grid) {
+        this.config = config;
+        this.patch = new Shape(patch, patch);
+        int width = config.width();
+        patches = weight("vision_model.embeddings.patch_embedding.weight", NOTHING, width, 3, patch, patch);
+        patchBias = weight("vision_model.embeddings.patch_embedding.bias", NOTHING, width);
+        positions = weight("vision_model.embeddings.position_embedding.weight", NOTHING, (long) grid * grid, width);
+        for (int i = 0; i < config.layers(); i++) {
+            blocks.add(part("vision_model.encoder.layers." + i, new EncoderBlock(config)));
+        }
+        last = part("vision_model.post_layernorm", config.normalization());
+        probe = weight("vision_model.head.probe", NOTHING, 1, 1, width);
+        projections = weight("vision_model.head.attention.in_proj_weight", NOTHING, 3L * width, width);
+        projectionBias = weight("vision_model.head.attention.in_proj_bias", NOTHING, 3L * width);
+        pooled = part("vision_model.head.attention.out_proj", TowerConfig.dense(width, width));
+        pooledNormalization = part("vision_model.head.layernorm", config.normalization());
+        feedForward = part("vision_model.head.mlp", new FeedForward(config));
+    }
+
+    /**
+     * @param image (1, 3, H, W), normalised
+     * @param weights (patches): what the pooling's attention to each patch is multiplied by
+     * @return (1, 1, C)
+     */
+    NDArray embed(Pass pass, NDArray image, NDArray weights) {
+        NDArray x = Conv2d.conv2d(image, pass.weight(patches), pass.weight(patchBias), patch)
+                .singletonOrThrow()
+                .reshape(1, config.width(), -1)
+                .swapAxes(1, 2)
+                .add(pass.exact(positions));
+        for (EncoderBlock block : blocks) {
+            x = block.apply(pass, x);
+        }
+        x = pool(pass, last.apply(pass, x), weights);
+        return x.add(feedForward.apply(pass, pooledNormalization.apply(pass, x)));
+    }
+
+    private NDArray pool(Pass pass, NDArray tokens, NDArray weights) {
+        NDArray query = project(pass, pass.exact(probe), 0);
+        NDArray attention = query.matMul(project(pass, tokens, 1).swapAxes(2, 3))
+                .div(Math.sqrt((double) query.getShape().tail()))
+                .add(weights.log())
+                .softmax(3);
+        return pooled.apply(pass, attention.matMul(project(pass, tokens, 2)).reshape(1, 1, config.width()));
+    }
+
+    /** @param which 0 for queries, 1 for keys and 2 for values, whose weights are stored in one array */
+    private NDArray project(Pass pass, NDArray tokens, int which) {
+        NDArray weight = pass.weight(projections).reshape(3, config.width(), -1).get(which);
+        NDArray bias = pass.weight(projectionBias).reshape(3, -1).get(which);
+        return config.splitHeads(Linear.linear(tokens, weight, bias).singletonOrThrow());
+    }
+}

@@ -1,0 +1,117 @@
+package io.flowcut.activities.models.siglip;
+
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.DataType;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.Placement;
+import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.TransformersConfig;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * SigLIP 2 from the weights that its authors published. Embeddings are not normalised; the logit of a pair is the cosine of its embeddings
+ * times {@link #logitScale}, plus a constant. Not thread-safe.
+ */
+public final class Siglip implements AutoCloseable {
+
+    private final NDManager manager;
+    private final Engines engines;
+    private final Path weights;
+    private final JsonNode vision;
+    private final JsonNode text;
+
+    /** Loaded for the first image: a new list of classes needs none. */
+    private @Nullable ImageTower images;
+
+    /**
+     * Reads the configuration, and no weights yet.
+     *
+     * @param weights model.safetensors, with config.json and tokenizer.json beside it
+     */
+    public Siglip(Path weights, Placement placement) {
+        JsonNode config = TransformersConfig.config(weights.resolveSibling(TransformersConfig.FILE));
+        this.weights = weights;
+        vision = config.path("vision_config");
+        text = config.path("text_config");
+        engines = placement.engines();
+        manager = placement.newManager();
+    }
+
+    /** The loader for {@code ModelRuntime.open}. */
+    public static Siglip load(ModelFolder model, Placement placement) {
+        return new Siglip(model.modelFile(), placement);
+    }
+
+    /** Height and width of its images, in pixels. */
+    public int side() {
+        return vision.path("image_size").asInt(224);
+    }
+
+    /** Patches along a side of an image. */
+    public int grid() {
+        return side() / patch();
+    }
+
+    private int patch() {
+        return vision.path("patch_size").asInt(16);
+    }
+
+    public double logitScale() {
+        return Math.exp(WeightsFile.rows(weights, "logit_scale", new long[1]).values()[0]);
+    }
+
+    /**
+     * The embedding of an image, or of a part of it.
+     *
+     * @param image (1, 3, side, side), normalised
+     * @param patchWeights above 0, row by row: how much each patch counts when they are pooled. Equal weights give the authors' embedding
+     */
+    public float[] embedImage(Tensor image, float[] patchWeights) {
+        ImageTower tower = images();
+        return compute(pass -> tower.embed(pass, pass.constant(image), pass.constant(patchWeights, patchWeights.length))
+                .toFloatArray());
+    }
+
+    private ImageTower images() {
+        if (images == null) {
+            ImageTower tower = new ImageTower(TowerConfig.of(vision), patch(), grid());
+            tower.start(manager, 0);
+            WeightsFile.load(weights, tower.arrays());
+            images = tower;
+        }
+        return images;
+    }
+
+    /** The embedding of each phrase. A call takes seconds to read the tokenizer and the weights, so give it many. */
+    public List<float[]> embedPhrases(List<String> phrases) {
+        TowerConfig config = TowerConfig.of(text);
+        int length = text.path("max_position_embeddings").asInt(64);
+        // It was trained on lower-case text.
+        List<long[]> tokens = engines.tokenize(
+                weights.resolveSibling(TransformersConfig.TOKENIZER),
+                phrases.stream().map(phrase -> phrase.toLowerCase(Locale.ROOT)).toList(),
+                length);
+        TextTower tower =
+                new TextTower(config, length, text.path("projection_size").asInt(config.width()));
+        return compute(pass -> tower.embed(pass, weights, tokens));
+    }
+
+    private <T> T compute(Function<Pass, T> work) {
+        try (NDManager scope = manager.newSubManager()) {
+            return Pass.withoutGradients(() -> work.apply(new Pass(scope, DataType.FLOAT32)));
+        }
+    }
+
+    @Override
+    public void close() {
+        manager.close();
+    }
+}

@@ -1,0 +1,88 @@
+package io.flowcut.activities.models.siglip;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.nn.Parameter;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layers.Dense;
+import io.flowcut.activities.models.layers.Layers.LayerNormalization;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.layers.WeightsFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The text transformer. It is three quarters of the weights and runs once for a list of classes, so it is never in memory whole: of the
+ * vocabulary only the rows that the phrases use are read, and one block after the other takes all phrases.
+ */
+final class TextTower extends Layer {
+
+    /** Phrases that go through a block together; each needs 4 MB. */
+    private static final int BATCH = 8;
+
+    private final TowerConfig config;
+    private final int length;
+    private final Parameter positions;
+    private final LayerNormalization last;
+    private final Dense head;
+
+    /**
+     * @param length tokens of every phrase, with its padding
+     * @param dimension numbers of an embedding
+     */
+    TextTower(TowerConfig config, int length, int dimension) {
+        this.config = config;
+        this.length = length;
+        positions =
+                weight("text_model.embeddings.position_embedding.weight", Start.constant(0), length, config.width());
+        last = part("text_model.final_layer_norm", config.normalization());
+        head = part("text_model.head", TowerConfig.dense(config.width(), dimension));
+    }
+
+    /**
+     * The embedding of each phrase. To be called once.
+     *
+     * @param pass owns the weights
+     * @param phrases the token ids of each
+     */
+    List<float[]> embed(Pass pass, Path weights, List<long[]> phrases) {
+        start(pass.manager(), 0);
+        WeightsFile.load(weights, arrays());
+        List<NDArray> batches = new ArrayList<>();
+        for (int first = 0; first < phrases.size(); first += BATCH) {
+            long[] ids = phrases.stream()
+                    .skip(first)
+                    .limit(BATCH)
+                    .flatMapToLong(Arrays::stream)
+                    .toArray();
+            Tensor rows = WeightsFile.rows(weights, "text_model.embeddings.token_embedding.weight", ids);
+            batches.add(pass.constant(rows).reshape(-1, length, config.width()).addi(pass.exact(positions)));
+        }
+        EncoderBlock block = new EncoderBlock(config);
+        block.start(pass.manager(), 0);
+        for (int layer = 0; layer < config.layers(); layer++) {
+            String prefix = "text_model.encoder.layers." + layer + ".";
+            Map<String, NDArray> named = new LinkedHashMap<>();
+            block.arrays().forEach((name, array) -> named.put(prefix + name, array));
+            WeightsFile.load(weights, named);
+            batches.replaceAll(tokens -> {
+                try (tokens) {
+                    return block.apply(pass, tokens);
+                }
+            });
+        }
+        List<float[]> embeddings = new ArrayList<>();
+        for (NDArray tokens : batches) {
+            // The last token stands for the phrase, even though it is padding.
+            NDArray pooled = head.apply(pass, last.apply(pass, tokens.get(":, -1")));
+            for (int i = 0; i < pooled.getShape().get(0); i++) {
+                embeddings.add(pooled.get(i).toFloatArray());
+            }
+        }
+        return embeddings;
+    }
+}

@@ -1,0 +1,36 @@
+package io.flowcut.activities.models.siglip;
+
+import ai.djl.ndarray.NDArray;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.Layer.Start;
+import io.flowcut.activities.models.layers.Layers.Dense;
+import io.flowcut.activities.models.layers.Layers.LayerNormalization;
+
+/** The sizes of one of the two transformers. config.json leaves out those that equal the base model's. */
+record TowerConfig(int width, int hidden, int heads, int layers, double epsilon) {
+
+    /** @param config {@code vision_config} or {@code text_config} */
+    static TowerConfig of(JsonNode config) {
+        return new TowerConfig(
+                config.path("hidden_size").asInt(768),
+                config.path("intermediate_size").asInt(3072),
+                config.path("num_attention_heads").asInt(12),
+                config.path("num_hidden_layers").asInt(12),
+                config.path("layer_norm_eps").asDouble(1e-6));
+    }
+
+    LayerNormalization normalization() {
+        return new LayerNormalization(width, epsilon);
+    }
+
+    /** (B, N, C) to (B, heads, N, C / heads). */
+    NDArray splitHeads(NDArray tokens) {
+        return tokens.reshape(tokens.getShape().get(0), -1, heads, width / heads)
+                .swapAxes(1, 2);
+    }
+
+    /** A linear layer whose weights are loaded later. */
+    static Dense dense(int in, int out) {
+        return new Dense(in, out, Start.constant(0), Start.constant(0));
+    }
+}

@@ -1,0 +1,49 @@
+package io.flowcut.activities.models.store.install;
+
+import io.flowcut.activities.classes.Embedding;
+import io.flowcut.activities.classes.ObjectCrop;
+import io.flowcut.activities.classes.SiglipEncoder;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.install.ModelTrial.Finding;
+import io.flowcut.activities.video.RgbImage;
+import java.util.List;
+
+/** Whether a network relates images to words: it has to tell the colours of three squares. */
+final class ClassesTrial {
+
+    /** In the order of the channels. */
+    private static final List<String> PHRASES = List.of("red square", "green square", "blue square");
+
+    private static final int SIDE = ObjectCrop.SIDE;
+
+    private final ModelRuntime runtime;
+    private final String model;
+
+    /** @param model path of its folder */
+    ClassesTrial(ModelRuntime runtime, String model) {
+        this.runtime = runtime;
+        this.model = model;
+    }
+
+    Finding run() {
+        try (SiglipEncoder encoder = new SiglipEncoder(runtime, model)) {
+            List<Embedding> phrases = encoder.embed(PHRASES);
+            for (int channel = 0; channel < PHRASES.size(); channel++) {
+                int named = encoder.embed(square(channel)).nearest(phrases);
+                if (named != channel) {
+                    return Finding.wrong("it takes a " + PHRASES.get(channel) + " for a " + PHRASES.get(named));
+                }
+            }
+        }
+        return Finding.right("it names the colours of a red, a green and a blue square");
+    }
+
+    private static ObjectCrop square(int channel) {
+        byte[] pixels = new byte[3 * SIDE * SIDE];
+        for (int i = 0; i < pixels.length; i++) {
+            boolean inside = Math.max(Math.abs(i / 3 % SIDE - SIDE / 2), Math.abs(i / 3 / SIDE - SIDE / 2)) < SIDE / 3;
+            pixels[i] = (byte) (inside && i % 3 != channel ? 0 : 255);
+        }
+        return ObjectCrop.whole(new RgbImage(SIDE, SIDE, pixels));
+    }
+}
