@@ -101,7 +101,7 @@ public final class DatasetActivitiesImpl implements DatasetActivities {
             VideoInfo info = video.info();
             others.remove(info.source().videoId());
             progress.finished(0);
-            boolean whole = written.count(info) == info.frames();
+            boolean whole = written.count(info) == info.labelled().count();
             if (!whole || (checked.has(info) && !checked.wereFoundQuickly(info, written.oldest(info)))) {
                 export.process(video, output, progress);
             }

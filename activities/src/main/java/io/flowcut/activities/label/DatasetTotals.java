@@ -43,7 +43,7 @@ final class DatasetTotals {
 
     private void add(VideoResult video) {
         String videoId = video.info().source().videoId();
-        frames += video.info().frames();
+        frames += video.info().labelled().count();
         masks += video.maskCount();
         tracks += video.trackCount();
         segments += video.segmentCount();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The masks of a video as one palette PNG a frame, {@code masks/VIDEO/FRAME.png}: the index of a pixel is the id of
+ * The masks of a video as one palette PNG a labelled frame, {@code masks/VIDEO/FRAME.png}: the index of a pixel is the id of
  * its track, where masks overlap as {@link LayeredMasks} has it. Tracks with an id above {@link #MAX_ID} have no index
  * and are left out; ids are given out best first.
  */
@@ -45,18 +45,23 @@ public final class MaskExport {
                 + SafeNames.require(video.info().source().videoId(), "video id") + "/";
         output.tidy(OutputNames.MASKS + "/" + video.info().source().videoId());
         LayeredMasks masks = masks(video, frameNames.size());
-        for (int frame = 0; frame < frameNames.size(); frame++) {
-            output.write(folder + frameNames.get(frame) + ".png", png.encode(masks.paint(frame)));
-            progress.finished(frame + 1);
+        int[] labelled = video.info().labelled().frames().toArray();
+        for (int i = 0; i < labelled.length; i++) {
+            output.write(folder + frameNames.get(labelled[i]) + ".png", png.encode(masks.paint(labelled[i])));
+            progress.finished(i + 1);
         }
-        return frameNames.size();
+        return labelled.length;
     }
 
     /** Deletes what lies among the masks of a video and is none of them, such as the last frames of a longer video of its id. */
     void deleteOthers(VideoInfo video, OutputFolder output) {
+        List<String> frameNames = names.of(video);
         output.keepOnly(
                 OutputNames.MASKS + "/" + video.source().videoId(),
-                names.of(video).stream().map(name -> name + ".png").collect(Collectors.toSet()));
+                video.labelled()
+                        .frames()
+                        .mapToObj(frame -> frameNames.get(frame) + ".png")
+                        .collect(Collectors.toSet()));
     }
 
     private LayeredMasks masks(VideoResult video, int frames) {

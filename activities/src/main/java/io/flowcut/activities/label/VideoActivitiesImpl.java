@@ -17,8 +17,8 @@ import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
-import io.flowcut.activities.video.Repeats;
 import io.flowcut.activities.video.VideoProber;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.ChunkSteps.Step;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.FrameRange;
@@ -89,7 +89,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
     @Override
     public ObjectsFound findObjects(ChunkRequest video) {
         return ActivityBoundary.call(progress -> {
-            VideoInfo distinct = video.video().withoutRepeats();
+            VideoInfo distinct = video.video().view();
             ChunkKeys keys = new ChunkKeys(distinct, video.config(), methods);
             List<ObjectFinder.Chunk> chunks = keys.chunks()
                     .map(chunk -> new ObjectFinder.Chunk(
@@ -102,8 +102,8 @@ public final class VideoActivitiesImpl implements VideoActivities {
                                     ? Optional.empty()
                                     : Optional.of(() -> videos.apply(distinct)),
                             progress);
-            Repeats repeats = Repeats.of(video.video(), store);
-            return new ObjectsFound(found.shots().stream().map(repeats::first).toList(), found.stats());
+            View view = View.of(video.video(), store);
+            return new ObjectsFound(found.shots().stream().map(view::start).toList(), found.stats());
         });
     }
 
@@ -157,7 +157,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
     @Override
     public MatchingResult matchMasks(ChunkRequest video) {
         return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = new ChunkKeys(video.video().withoutRepeats(), video.config(), methods);
+            ChunkKeys keys = new ChunkKeys(video.video().view(), video.config(), methods);
             List<VideoMatching.Chunk> masks = keys.stretches().stream()
                     .map(stretch -> new VideoMatching.Chunk(stretch, keys.masks(stretch)))
                     .toList();

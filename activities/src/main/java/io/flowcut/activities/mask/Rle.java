@@ -285,6 +285,25 @@ public final class Rle {
         return encode(resized);
     }
 
+    /** The mask in a larger frame, with its top left corner at a pixel of that. */
+    public Rle placed(int left, int top, int newWidth, int newHeight) {
+        int[] counts = counts();
+        RunBuilder runs = new RunBuilder(counts.length + 2);
+        int written = 0;
+        for (int i = 0, at = 0; i < counts.length; at += counts[i++]) {
+            for (int pixel = at; i % 2 == 1 && pixel < at + counts[i]; ) {
+                int length = Math.min(at + counts[i] - pixel, height - pixel % height);
+                int start = (left + pixel / height) * newHeight + top + pixel % height;
+                runs.add(false, start - written);
+                runs.add(true, length);
+                written = start + length;
+                pixel += length;
+            }
+        }
+        runs.add(false, newWidth * newHeight - written);
+        return new Rle(newWidth, newHeight, runs.toArray());
+    }
+
     /** Number of pixels inside. */
     public long area() {
         return area;

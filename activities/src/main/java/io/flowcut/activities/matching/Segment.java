@@ -1,9 +1,10 @@
 package io.flowcut.activities.matching;
 
 import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.video.Repeats;
+import io.flowcut.activities.video.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A few frames of a video with the objects that are seen in all of them: one training sample.
@@ -25,9 +26,21 @@ public record Segment(List<Integer> frames, List<SegmentObject> objects) {
         }
     }
 
-    /** A segment of distinct frames, whose indices are now those in the whole video. */
-    Segment inWhole(Repeats repeats) {
-        return new Segment(frames.stream().map(repeats::first).toList(), objects);
+    /** A segment of the frames of a view, with their indices in the whole video. */
+    Segment renumbered(View view) {
+        return new Segment(frames.stream().map(view::place).toList(), objects);
+    }
+
+    /** The same, and its masks are of whole frames. */
+    Segment inWhole(View view) {
+        List<SegmentObject> placed = objects.stream()
+                .map(object -> new SegmentObject(
+                        object.score(),
+                        IntStream.range(0, frames.size())
+                                .mapToObj(i -> view.inWhole(object.masks().get(i), frames.get(i)))
+                                .toList()))
+                .toList();
+        return new Segment(frames, placed).renumbered(view);
     }
 
     /**

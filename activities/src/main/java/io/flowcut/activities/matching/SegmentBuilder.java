@@ -3,7 +3,7 @@ package io.flowcut.activities.matching;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.video.Repeats;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,18 +33,18 @@ public final class SegmentBuilder {
     }
 
     /**
-     * Builds the segments of tracks; a frame that repeats another one is in none.
+     * Builds the segments of tracks; only the frames of the view are in one.
      *
      * @param shots the first frame of each shot
      * @return masks over all frames
      */
     public static int build(
-            VideoTracks video, Repeats repeats, List<Integer> shots, MatchingConfig config, Consumer<Segment> sink) {
-        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(segment.inWhole(repeats)));
+            VideoTracks video, View view, List<Integer> shots, MatchingConfig config, Consumer<Segment> sink) {
+        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(segment.renumbered(view)));
         int[] next = new int[video.tracks().size()];
-        for (int distinct = 0; distinct < repeats.distinct(); distinct++) {
-            int frame = repeats.first(distinct);
-            if (shots.contains(frame)) {
+        for (int distinct = 0; distinct < view.frames(); distinct++) {
+            int frame = view.place(distinct);
+            if (shots.contains(view.start(distinct))) {
                 builder.cut();
             }
             List<FrameMask> inFrame = new ArrayList<>();

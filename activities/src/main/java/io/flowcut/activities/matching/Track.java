@@ -1,8 +1,10 @@
 package io.flowcut.activities.matching;
 
-import io.flowcut.activities.video.Repeats;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.video.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One object through a video.
@@ -24,14 +26,15 @@ public record Track(int id, double score, List<TrackMask> masks) {
         }
     }
 
-    /** A track through distinct frames as one through the whole video: a repeat has the mask of the frame that it repeats. */
-    public Track repeated(Repeats repeats) {
+    /** A track through a view as one through the whole video; empty where all of it is hidden. */
+    public Optional<Track> inWhole(View view) {
         List<TrackMask> all = new ArrayList<>(masks.size());
         for (TrackMask mask : masks) {
-            for (int frame = repeats.first(mask.frame()); frame < repeats.end(mask.frame()); frame++) {
-                all.add(new TrackMask(frame, mask.mask(), mask.score()));
+            Rle pixels = view.inWhole(mask.mask(), mask.frame());
+            if (pixels.area() > 0 || mask.mask().area() == 0) {
+                view.span(mask.frame()).forEach(frame -> all.add(new TrackMask(frame, pixels, mask.score())));
             }
         }
-        return new Track(id, score, all);
+        return all.isEmpty() ? Optional.empty() : Optional.of(new Track(id, score, all));
     }
 }

@@ -10,7 +10,7 @@ import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.StepKey;
-import io.flowcut.activities.video.Repeats;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
@@ -59,7 +59,7 @@ public final class VideoMatching {
     public record Chunk(FrameRange frames, StepKey key) {}
 
     /**
-     * Matches the masks of a video, or finds what an earlier run made of the same ones. Masks are of distinct frames, tracks of
+     * Matches the masks of a video, or finds what an earlier run made of the same ones. Masks are of its view, tracks of
      * all.
      *
      * @param shots the first distinct frame of each shot; no track or segment reaches over it
@@ -78,7 +78,7 @@ public final class VideoMatching {
                 .hex();
         Optional<Found> known = find(key);
         Found found = known.isPresent() ? known.get() : compute(video, sources, shots, config, progress, key);
-        int frames = video.withoutRepeats().frames();
+        int frames = video.view().frames();
         int reused = known.isPresent() ? frames : 0;
         double seconds = (System.nanoTime() - start) * 1e-9;
         return new MatchingResult(
@@ -124,32 +124,33 @@ public final class VideoMatching {
             PipelineConfig config,
             StepProgress progress,
             String key) {
-        Repeats repeats = Repeats.of(video, store);
+        View view = View.of(video, store);
         List<Track> found = new ArrayList<>();
         int masks = 0;
         try (JsonLines writer = new JsonLines(store);
                 ChunkedRecords records = records(sources.masks());
                 VideoMotion motions = new VideoMotion(records(sources.coarseFlow()))) {
             SegmentBuilder segments =
-                    new SegmentBuilder(config.matching(), segment -> writer.write(segment.inWhole(repeats)));
+                    new SegmentBuilder(config.matching(), segment -> writer.write(segment.inWhole(view)));
             for (int shot = 0; shot < shots.size(); shot++) {
                 int first = shots.get(shot);
-                int end = shot + 1 < shots.size() ? shots.get(shot + 1) : repeats.distinct();
+                int end = shot + 1 < shots.size() ? shots.get(shot + 1) : view.frames();
                 TrackBuilder builder = config.objectsByNetwork()
                         ? new TrackBuilder(config.matching())
                         : TrackBuilder.ofForeground(config.matching());
                 segments.cut();
                 for (int t = first; t < end; t++) {
-                    FrameMasks frame =
-                            codec.decode(records.next()).from(config.matching().minMaskScore());
+                    FrameMasks frame = view.visible(
+                            codec.decode(records.next()).from(config.matching().minMaskScore()));
                     segments.add(frame);
                     builder.add(
                             new FrameMasks(frame.frame() - first, frame.width(), frame.height(), frame.masks()),
                             motions.next());
-                    masks += frame.masks().size() * (repeats.end(t) - repeats.first(t));
+                    masks += frame.masks().size() * (int) view.span(t).count();
                     progress.finished(t + 1);
                 }
-                builder.finish().forEach(track -> found.add(later(track, first).repeated(repeats)));
+                builder.finish()
+                        .forEach(track -> later(track, first).inWhole(view).ifPresent(found::add));
             }
             List<Track> tracks = ranked(found);
             Counts counts = new Counts(masks, tracks.size(), writer.count());

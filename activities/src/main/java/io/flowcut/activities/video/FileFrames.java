@@ -89,13 +89,8 @@ final class FileFrames implements FrameSource {
             throw FlowCutException.badInput(
                     file.toString(), "frame " + wanted + " cannot be decoded as it was when the video was probed");
         }
-        if (decoder.width() != info.width() || decoder.height() != info.height()) {
-            throw FlowCutException.badInput(
-                    file.toString(),
-                    "frame " + wanted + " has " + decoder.width() + "x" + decoder.height()
-                            + " pixels, but the video has " + info.width() + "x" + info.height());
-        }
-        return decoder.image(longest);
+        // A stream may change its size on the way.
+        return decoder.image(new FrameSize(info.width(), info.height()).within(longest), index.toneMapped());
     }
 
     private boolean decodeTo(int wanted) {

@@ -7,35 +7,63 @@ import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.bytedeco.ffmpeg.avcodec.AVPacket;
+import org.bytedeco.ffmpeg.global.avcodec;
+import org.jspecify.annotations.Nullable;
 
-/** Decodes a video file once and notes the time stamp of every frame; memory does not grow but for the time stamps. */
+/**
+ * Notes the time stamp of every frame of a video file; memory does not grow but for the time stamps. It decodes all frames, or reads
+ * the packets without decoding them. To be used once.
+ */
 final class FileProbe {
     private static final int THREADS = 2;
+
     private final Storage storage;
     private final FileSystem.Entry entry;
     private final String file;
+    private final Selection selection;
+    private final IntConsumer framesSeen;
+    private final List<String> warnings = new ArrayList<>();
     private long[] timestamps = new long[1024];
-    private int[] keyFrames = new int[64];
+    private final BitSet keyFrames = new BitSet();
     private int frames;
-    private int keys;
     private boolean seekable = true;
-    private final RepeatFinder repeats = new RepeatFinder();
 
-    FileProbe(Storage storage, FileSystem.Entry entry) {
+    /** @param framesSeen is told of the number of frames done, now and then with no new one */
+    FileProbe(Storage storage, FileSystem.Entry entry, Selection selection, IntConsumer framesSeen) {
         this.storage = storage;
         this.entry = entry;
         this.file = entry.location().toString();
+        this.selection = selection;
+        this.framesSeen = framesSeen;
     }
 
-    /** Probes; {@code framesSeen} is told of the number of frames done, now and then with no new one. */
-    VideoProber.Result probe(IntConsumer framesSeen) {
+    /** What is done to find the frames. */
+    enum Effort {
+        /** Every frame is decoded. */
+        DECODE,
+        /** The packets are read, where they tell the frames. */
+        LIST,
+        /** The same, and the result has no digest. */
+        COUNT
+    }
+
+    VideoProber.Result probe(Effort effort) {
         Location place = entry.location();
         // A copy of a long video takes longer than a step may go without a sign of life.
         Path path = place.path()
@@ -43,93 +71,129 @@ final class FileProbe {
                         .fetch(storage.files(), place, bytes -> framesSeen.accept(0))
                         .map(Scratch.Copy::path))
                 .orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
-        try (VideoDecoder decoder = new VideoDecoder(path, file, THREADS);
-                SmallPictureScaler scaler = new SmallPictureScaler()) {
-            while (frames == 0 && decoder.next()) {
-                VideoProber.checkSize(file, decoder.width(), decoder.height());
-                // A conversion shows here, not hours later, when a pixel format is beyond FFmpeg's scaler.
-                decoder.image(WorkingFrames.REDUCED);
-                note(decoder, scaler);
-            }
-            if (frames == 0) {
+        try (VideoDecoder decoder = new VideoDecoder(path, file, THREADS)) {
+            if (!decoder.next()) {
                 throw FlowCutException.badInput(file, "the video has no frame that can be decoded");
             }
-            int width = decoder.width();
-            int height = decoder.height();
-            framesSeen.accept(frames);
-            while (decoder.next()) {
-                if (decoder.width() != width || decoder.height() != height) {
-                    throw FlowCutException.badInput(
-                            file,
-                            "frame " + frames + " has " + decoder.width() + "x" + decoder.height()
-                                    + " pixels, but the frames before have " + width + "x" + height);
-                }
-                note(decoder, scaler);
-                framesSeen.accept(frames);
-            }
-            String content = digest(path, framesSeen);
-            boolean mirrored = decoder.isMirrored();
-            String digest = mirrored ? VideoIndex.File.mirrored(content) : content;
-            if (place.path().isPresent() && !storage.files().stat(place).equals(Optional.of(entry))) {
-                throw FlowCutException.badInput(file, "the file changed while it was read");
+            FrameSize size = decoder.size();
+            VideoProber.checkSize(file, size.width(), size.height());
+            // A conversion shows here, not hours later, when a pixel format is beyond FFmpeg's scaler.
+            decoder.image(size.within(WorkingFrames.REDUCED), false);
+            Optional<ToneMap> hdr = ToneMap.of(decoder.frame());
+            double aspect = decoder.pixelAspect();
+            Optional<Survey> survey = Optional.of(new Survey())
+                    .filter(any ->
+                            effort == Effort.DECODE && !selection.settings().restricts());
+            // Refuses a wrong region before the file is read.
+            selection.layout(LabelledFrames.all(1), size, new Area(0, 0, size.width(), size.height()));
+            if (effort == Effort.DECODE || decoder.isRaw() || !list(path, decoder.timestamp())) {
+                decode(decoder, survey);
             }
             int[] timeBase = decoder.timeBase();
-            VideoIndex.File index = new VideoIndex.File(
+            Function<@Nullable String, VideoIndex.File> index = mirrored -> new VideoIndex.File(
                     entry.size(),
                     entry.modified().toEpochMilli(),
                     timeBase[0],
                     timeBase[1],
                     Arrays.copyOf(timestamps, frames),
-                    Arrays.copyOf(keyFrames, keys),
+                    keyFrames.stream().toArray(),
                     seekable,
-                    mirrored ? content : null);
-            int[] distinct = repeats.finish();
-            return new VideoProber.Result(
-                    new VideoProber.Probed(
-                            digest,
-                            frames,
-                            distinct.length,
-                            width,
-                            height,
-                            warnings(decoder, distinct.length, width, height)),
-                    index,
-                    distinct);
-        }
-    }
-
-    private void note(VideoDecoder decoder, SmallPictureScaler scaler) {
-        repeats.add(scaler.process(decoder.frame()));
-        if (frames == timestamps.length) {
-            timestamps = Arrays.copyOf(timestamps, 2 * frames);
-        }
-        long timestamp = decoder.timestamp();
-        seekable &= timestamp != Long.MIN_VALUE && (frames == 0 || timestamp > timestamps[frames - 1]);
-        timestamps[frames] = timestamp;
-        if (decoder.isKeyFrame()) {
-            if (keys == keyFrames.length) {
-                keyFrames = Arrays.copyOf(keyFrames, 2 * keys);
+                    mirrored,
+                    hdr.isPresent() && selection.settings().toneMap(),
+                    aspect == 1 ? 0 : aspect);
+            // The same for a wrong range, before the file is read once more.
+            selection.frames(frames, index.apply(null)::seconds);
+            String content = effort == Effort.COUNT ? "" : digest(path);
+            if (place.path().isPresent() && !storage.files().stat(place).equals(Optional.of(entry))) {
+                throw FlowCutException.badInput(file, "the file changed while it was read");
             }
-            keyFrames[keys++] = frames;
-        }
-        frames++;
-    }
-
-    private String digest(Path path, IntConsumer framesSeen) {
-        try {
-            return new Sha256().file(path, bytes -> framesSeen.accept(frames)).hex();
-        } catch (IOException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the video file cannot be read", e);
+            boolean mirrored = decoder.isMirrored();
+            return new VideoProber.Result(
+                    mirrored ? VideoIndex.File.mirrored(content) : content,
+                    size,
+                    index.apply(mirrored ? content : null),
+                    warnings,
+                    hdr,
+                    survey);
         }
     }
 
-    private List<String> warnings(VideoDecoder decoder, int distinct, int width, int height) {
-        List<String> warnings = new ArrayList<>(VideoProber.warnings(frames, distinct, width, height));
+    /** Notes the frame that the decoder holds, and all after it. */
+    private void decode(VideoDecoder decoder, Optional<Survey> survey) {
+        FrameSize size = decoder.size();
+        try (SmallPictureScaler scaler = new SmallPictureScaler()) {
+            do {
+                if (warnings.isEmpty() && !decoder.size().equals(size)) {
+                    warnings.add("the size changes to " + decoder.size() + " at frame " + frames
+                            + "; all frames are labelled at " + size + ", the size of the first");
+                }
+                Orientation orientation = decoder.orientation();
+                survey.ifPresent(
+                        one -> one.add(scaler.process(decoder.frame(), size.turned(orientation)), orientation));
+                note(decoder.timestamp(), decoder.isKeyFrame());
+                framesSeen.accept(frames);
+            } while (decoder.next());
+        }
         if (decoder.damaged() > 0) {
             warnings.add("the file is damaged: " + decoder.damaged() + " packets could not be decoded");
         }
         if (frames < decoder.declaredFrames()) {
             warnings.add(frames + " of the " + decoder.declaredFrames() + " frames that the file declares were found");
         }
-        return warnings;
+    }
+
+    /**
+     * Notes a frame for each packet, in the order of their time stamps; false where these do not tell the frames.
+     *
+     * @param first time stamp of the first frame that can be decoded
+     */
+    private boolean list(Path path, long first) {
+        LongStream.Builder shown = LongStream.builder();
+        Set<Long> keys = new HashSet<>();
+        AVPacket packet = avcodec.av_packet_alloc();
+        try (VideoContainer container = new VideoContainer(path, file)) {
+            while (container.read(packet)) {
+                long timestamp = packet.pts();
+                int flags = packet.flags();
+                avcodec.av_packet_unref(packet);
+                if (timestamp == Long.MIN_VALUE || (flags & avcodec.AV_PKT_FLAG_CORRUPT) != 0) {
+                    return false;
+                }
+                if (timestamp >= first && (flags & avcodec.AV_PKT_FLAG_DISCARD) == 0) {
+                    shown.add(timestamp);
+                }
+                if ((flags & avcodec.AV_PKT_FLAG_KEY) != 0 && !keys.add(timestamp)) {
+                    return false;
+                }
+                framesSeen.accept(0);
+            }
+        } finally {
+            avcodec.av_packet_free(packet);
+        }
+        long[] sorted = shown.build().sorted().toArray();
+        if (sorted.length == 0
+                || sorted[0] != first
+                || IntStream.range(1, sorted.length).anyMatch(i -> sorted[i] == sorted[i - 1])) {
+            return false;
+        }
+        Arrays.stream(sorted).forEach(timestamp -> note(timestamp, keys.contains(timestamp)));
+        return true;
+    }
+
+    private void note(long timestamp, boolean key) {
+        if (frames == timestamps.length) {
+            timestamps = Arrays.copyOf(timestamps, 2 * frames);
+        }
+        seekable &= timestamp != Long.MIN_VALUE && (frames == 0 || timestamp > timestamps[frames - 1]);
+        timestamps[frames] = timestamp;
+        keyFrames.set(frames++, key);
+    }
+
+    private String digest(Path path) {
+        try {
+            return new Sha256().file(path, bytes -> framesSeen.accept(frames)).hex();
+        } catch (IOException e) {
+            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the video file cannot be read", e);
+        }
     }
 }

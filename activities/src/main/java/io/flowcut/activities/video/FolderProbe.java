@@ -8,6 +8,7 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +22,9 @@ final class FolderProbe {
     private final Storage storage;
     private final PictureDecoder decoder = new PictureDecoder();
     private final LevelRange levels = new LevelRange();
-    private RepeatFinder repeats = new RepeatFinder();
-    /** Whether some frames could not be compared, since their levels were not known yet. */
-    private boolean uncompared;
+
+    /** Empty where the frames have to be looked at later, when it is known how they are read and which of them are wanted. */
+    private Optional<Survey> survey;
 
     private final List<VideoIndex.Frame> frames = new ArrayList<>();
     private final List<FlowCutException> damaged = new ArrayList<>();
@@ -33,7 +34,9 @@ final class FolderProbe {
     private boolean turned;
     private boolean unusual;
 
-    FolderProbe(Storage storage) {
+    /** @param whole whether all frames and pixels are wanted */
+    FolderProbe(Storage storage, boolean whole) {
+        survey = whole ? Optional.of(new Survey()) : Optional.empty();
         this.storage = storage;
     }
 
@@ -74,33 +77,10 @@ final class FolderProbe {
         FrameSize size = size(upright ? shown : stored);
         PictureReading reading = levels.reading(upright);
         VideoIndex.Folder index = VideoIndex.Folder.of(frames, reading);
-        if (uncompared) {
-            compareAgain(files.get(0).location().parent(), reading, framesSeen);
-        }
-        int[] distinct = repeats.finish();
-        warnings.addAll(VideoProber.warnings(frames.size(), distinct.length, size.width(), size.height()));
         if (!damaged.isEmpty()) {
             warnings.add(ofDamaged());
         }
-        return new VideoProber.Result(
-                new VideoProber.Probed(
-                        index.digest(), frames.size(), distinct.length, size.width(), size.height(), warnings),
-                index,
-                distinct);
-    }
-
-    /** Of levels that are not spread, nearly all frames would be the same. */
-    private void compareAgain(Location folder, PictureReading reading, IntConsumer framesSeen) {
-        repeats = new RepeatFinder();
-        for (VideoIndex.Frame frame : frames) {
-            Location file = folder.resolve(frame.name());
-            repeats.add(small(file.toString(), FolderFrames.read(storage, file), reading));
-            framesSeen.accept(frames.size());
-        }
-    }
-
-    private SmallPicture small(String file, byte[] content, PictureReading reading) {
-        return SmallPicture.of(decoder.decode(file, content, reading, WorkingFrames.LARGEST));
+        return new VideoProber.Result(index.digest(), size, index, warnings, Optional.empty(), survey);
     }
 
     private static FrameSize size(SameSize sizes) {
@@ -117,10 +97,14 @@ final class FolderProbe {
         try {
             content = FolderFrames.read(storage, place);
             seen = decoder.look(file, content, levels);
-            if (levels.isNarrow()) {
-                uncompared = true;
-            } else {
-                repeats.add(small(file, content, PictureReading.AS_STORED));
+            if (levels.isNarrow()
+                    || !seen.orientation().equals(Orientation.AS_STORED)
+                    || (stored.first != null && !stored.first.equals(seen.stored()))) {
+                survey = Optional.empty();
+            }
+            if (survey.isPresent()) {
+                RgbImage image = decoder.decode(file, content, PictureReading.AS_STORED, WorkingFrames.LARGEST);
+                survey.get().add(SmallPicture.of(image), Orientation.AS_STORED);
             }
         } catch (FlowCutException e) {
             if (e.type() != ErrorType.BAD_INPUT) {

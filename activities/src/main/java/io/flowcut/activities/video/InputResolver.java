@@ -5,12 +5,14 @@ import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Redaction;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.VideoIds.Found;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Finds the videos that inputs name. An input is a folder of jpg/jpeg/png frames, a video file, a folder of such folders
@@ -18,9 +20,16 @@ import java.util.function.IntConsumer;
  */
 public final class InputResolver {
     private final Storage storage;
+    private final FootageConfig footage;
 
     /** @param storage where inputs in S3 are looked for; takes the frame lists of manifests */
     public InputResolver(Storage storage) {
+        this(storage, FootageConfig.DEFAULT);
+    }
+
+    /** @param footage what is labelled of each video, unless its line in a manifest says otherwise */
+    public InputResolver(Storage storage, FootageConfig footage) {
+        this.footage = footage;
         this.storage = storage;
     }
 
@@ -42,7 +51,8 @@ public final class InputResolver {
             throw FlowCutException.badInput("inputs", "none given; looked for " + InputKind.LOOKED_FOR);
         }
         List<Found> found = new ArrayList<>();
-        ManifestReader manifests = new ManifestReader(storage);
+        Choices choices = new Choices(storage, footage);
+        ManifestReader manifests = new ManifestReader(storage, choices);
         for (String input : inputs) {
             resolveOne(input, manifests, video -> {
                 found.add(video);
@@ -51,7 +61,13 @@ public final class InputResolver {
         }
         List<VideoSource> videos = VideoIds.assign(found, known);
         videos.forEach(video -> known.put(video.videoId(), video.uri()));
-        return videos;
+        return IntStream.range(0, videos.size())
+                .mapToObj(i -> new VideoSource(
+                        videos.get(i).videoId(),
+                        videos.get(i).uri(),
+                        videos.get(i).frameList(),
+                        found.get(i).choice().or(choices::usual)))
+                .toList();
     }
 
     private void resolveOne(String input, ManifestReader manifests, Consumer<Found> sink) {

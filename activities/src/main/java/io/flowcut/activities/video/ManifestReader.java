@@ -12,6 +12,7 @@ import io.flowcut.activities.video.VideoIds.Found;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoSource;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads a list of videos, one a line: a path or URI, or JSON, {@code {"video_id": "a", "uri": "a/frames", "frames":
- * ["0.jpg"]}}, the last member optional. Empty lines and plain ones that start with # say nothing. What is relative counts
+ * ["0.jpg"], "footage": {"start": "1:30"}}}, the last two members optional. Empty lines and plain ones that start with # say nothing. What is relative counts
  * from the list's folder and must stay in it. Whether the videos exist is for the probe to find out, so that one missing
  * video does not stop the others.
  */
@@ -37,10 +38,12 @@ final class ManifestReader {
     private static final Pattern PLAIN_LIST = Pattern.compile("(?i).*\\.(txt|lst|list)");
 
     private final Storage storage;
+    private final Choices choices;
     private final Set<String> chosenIds = new HashSet<>();
     private final ObjectMapper json = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    ManifestReader(Storage storage) {
+    ManifestReader(Storage storage, Choices choices) {
+        this.choices = choices;
         this.storage = storage;
     }
 
@@ -116,7 +119,10 @@ final class ManifestReader {
             throw FlowCutException.badInput(where, "video_id \"" + id + "\" is used twice");
         }
         String uri = uri(where, manifest, text(where, node, "uri"));
-        return new Found(id, uri, 1, true, frames(where, node, Location.of(uri)));
+        Optional<VideoSource.Choice> choice = node.hasNonNull("footage")
+                ? choices.of(where, node.get("footage"), mask -> Location.of(uri(where, manifest, mask)))
+                : Optional.empty();
+        return new Found(id, uri, 1, true, frames(where, node, Location.of(uri)), choice);
     }
 
     private JsonNode tree(String where, String line) {

@@ -50,16 +50,23 @@ record Orientation(boolean mirrored, int quarterTurns) {
 
     /** The picture as it is seen. */
     RgbImage apply(RgbImage image) {
+        FrameSize stored = new FrameSize(image.width(), image.height());
+        FrameSize upright = stored.turned(this);
+        return new RgbImage(upright.width(), upright.height(), apply(image.pixels(), stored, 3));
+    }
+
+    /** The same for pixels of any number of bytes. */
+    byte[] apply(byte[] source, FrameSize stored, int channels) {
         if (equals(AS_STORED)) {
-            return image;
+            return source;
         }
-        int width = image.width();
-        int height = image.height();
+        int width = stored.width();
+        int height = stored.height();
         int newWidth = swapsSides() ? height : width;
-        byte[] source = image.pixels();
+
         byte[] turned = new byte[source.length];
         for (int y = 0, from = 0; y < height; y++) {
-            for (int column = 0; column < width; column++, from += 3) {
+            for (int column = 0; column < width; column++, from += channels) {
                 int x = mirrored ? width - 1 - column : column;
                 int newX = quarterTurns == 0
                         ? x
@@ -67,12 +74,11 @@ record Orientation(boolean mirrored, int quarterTurns) {
                 int newY = quarterTurns == 0
                         ? y
                         : quarterTurns == 1 ? x : quarterTurns == 2 ? height - 1 - y : width - 1 - x;
-                int to = 3 * (newY * newWidth + newX);
-                turned[to] = source[from];
-                turned[to + 1] = source[from + 1];
-                turned[to + 2] = source[from + 2];
+                for (int k = 0; k < channels; k++) {
+                    turned[channels * (newY * newWidth + newX) + k] = source[from + k];
+                }
             }
         }
-        return new RgbImage(newWidth, swapsSides() ? width : height, turned);
+        return turned;
     }
 }

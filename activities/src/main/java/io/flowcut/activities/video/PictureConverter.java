@@ -1,5 +1,8 @@
 package io.flowcut.activities.video;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Optional;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.avutil.AVPixFmtDescriptor;
 import org.bytedeco.ffmpeg.global.avutil;
@@ -17,8 +20,7 @@ import org.bytedeco.javacpp.PointerScope;
 @SuppressWarnings("try") // a PointerScope is opened for what it frees, not to be referred to
 final class PictureConverter implements AutoCloseable {
     /** Exact rounding, and colour differences interpolated at full width, which odd widths need. */
-    private static final int FLAGS =
-            swscale.SWS_BILINEAR | swscale.SWS_ACCURATE_RND | swscale.SWS_FULL_CHR_H_INT | swscale.SWS_FULL_CHR_H_INP;
+    private static final int FLAGS = swscale.SWS_ACCURATE_RND | swscale.SWS_FULL_CHR_H_INT | swscale.SWS_FULL_CHR_H_INP;
     /** Vector code writes whole registers at the end of a row. */
     private static final int ALIGNMENT = 64;
 
@@ -29,16 +31,17 @@ final class PictureConverter implements AutoCloseable {
     /**
      * Converts a frame.
      *
-     * @param longest a frame with a longer side is reduced to that
+     * @param size what it is scaled to
+     * @param toneMapped whether an HDR frame is converted to SDR
      * @throws IllegalStateException when FFmpeg cannot convert this pixel format
      */
-    RgbImage convert(AVFrame picture, int longest) {
-        FrameSize size = new FrameSize(picture.width(), picture.height()).within(longest);
+    RgbImage convert(AVFrame picture, FrameSize size, boolean toneMapped) {
+        Optional<ToneMap> hdr = ToneMap.of(picture).filter(any -> toneMapped);
         int width = size.width();
         int height = size.height();
         try (PointerScope scope = new PointerScope()) {
-            reserve(width, height);
-            prepare(picture, size);
+            reserve(hdr.isPresent() ? 2 * width : width, height);
+            prepare(picture, size, hdr.isPresent() ? avutil.AV_PIX_FMT_RGB48 : avutil.AV_PIX_FMT_RGB24);
             PointerPointer<BytePointer> planes = new PointerPointer<>(rows, null, null, null);
             IntPointer strides = new IntPointer(stride, 0, 0, 0);
             int converted = swscale.sws_scale(
@@ -48,8 +51,23 @@ final class PictureConverter implements AutoCloseable {
             }
         }
         byte[] pixels = new byte[3 * width * height];
+        boolean wide = picture.color_primaries() != avutil.AVCOL_PRI_BT709;
+        byte[] deep = new byte[6 * width];
         for (int row = 0; row < height; row++) {
-            rows.position((long) row * stride).get(pixels, 3 * width * row, 3 * width);
+            rows.position((long) row * stride);
+            if (hdr.isPresent()) {
+                rows.get(deep);
+                hdr.get()
+                        .process(
+                                ByteBuffer.wrap(deep)
+                                        .order(ByteOrder.nativeOrder())
+                                        .asShortBuffer(),
+                                wide,
+                                pixels,
+                                3 * width * row);
+            } else {
+                rows.get(pixels, 3 * width * row, 3 * width);
+            }
         }
         rows.position(0);
         return new RgbImage(width, height, pixels);
@@ -64,7 +82,7 @@ final class PictureConverter implements AutoCloseable {
         }
     }
 
-    private void prepare(AVFrame picture, FrameSize size) {
+    private void prepare(AVFrame picture, FrameSize size, int target) {
         SwsContext prepared = swscale.sws_getCachedContext(
                 context,
                 picture.width(),
@@ -72,8 +90,9 @@ final class PictureConverter implements AutoCloseable {
                 picture.format(),
                 size.width(),
                 size.height(),
-                avutil.AV_PIX_FMT_RGB24,
-                FLAGS,
+                target,
+                // FFmpeg 8.0 gets the colours wrong when it converts to 16 bits bilinearly.
+                FLAGS | (target == avutil.AV_PIX_FMT_RGB24 ? swscale.SWS_BILINEAR : swscale.SWS_BICUBIC),
                 (SwsFilter) null,
                 (SwsFilter) null,
                 (DoublePointer) null);

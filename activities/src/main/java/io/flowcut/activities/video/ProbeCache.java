@@ -18,7 +18,7 @@ import java.util.Optional;
  * resolution of its time stamp (the "racy" files of git's index).
  */
 final class ProbeCache {
-    private static final String VERSION = "probe-4";
+    private static final String VERSION = "probe-5";
     private static final String INDEX = "index";
     private static final String DISTINCT = "distinct";
     private static final Duration SETTLED = Duration.ofSeconds(3);
@@ -39,9 +39,10 @@ final class ProbeCache {
      */
     record State(String key, boolean settled) {}
 
-    /** Looks at files, not into them. */
-    State state(List<FileSystem.Entry> files) {
-        Sha256 digest = new Sha256().text(VERSION);
+    /** Looks at files, not into them. Each choice of frames and pixels has a state of its own. */
+    State state(List<FileSystem.Entry> files, Optional<VideoSource.Choice> choice) {
+        Sha256 digest =
+                new Sha256().text(VERSION).text(choice.map(Object::toString).orElse(""));
         Instant newest = Instant.MIN;
         boolean onDisk = false;
         for (FileSystem.Entry file : files) {
@@ -59,7 +60,7 @@ final class ProbeCache {
         Optional<ArtifactRef> distinct = store.find(key(DISTINCT, state));
         return store.find(state.key)
                 .map(probed -> VideoIndex.readJson(store, probed, VideoProber.Probed.class))
-                .filter(probed -> index.isPresent() && (distinct.isPresent() || probed.distinct() == probed.frames()))
+                .filter(probed -> index.isPresent() && (distinct.isPresent() || probed.viewDigest() == null))
                 .map(probed -> probed.info(source, index.get(), distinct));
     }
 

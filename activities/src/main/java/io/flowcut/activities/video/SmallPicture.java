@@ -1,5 +1,8 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.video.survey.Grey;
+import java.util.Arrays;
+
 /**
  * A picture at a reduced size: how light it is, and below it at half the size its two differences of colour, blue and red, side
  * by side. Things of another colour may be as light as what is behind them.
@@ -19,6 +22,16 @@ record SmallPicture(int width, int height, byte[] levels) {
         int wanted = (Math.max(width, height) + LONGEST - 1) / LONGEST;
         int factor = Math.max(1, Math.min(wanted, Math.min(width, height) / SHORTEST));
         return new FrameSize(Math.max(2, width / factor / 2 * 2), Math.max(2, height / factor / 2 * 2));
+    }
+
+    /** Its light part, upright. */
+    Grey grey(Orientation orientation) {
+        FrameSize stored = new FrameSize(width, height * 2 / 3);
+        FrameSize upright = stored.turned(orientation);
+        return new Grey(
+                upright.width(),
+                upright.height(),
+                orientation.apply(Arrays.copyOf(levels, width * stored.height()), stored, 1));
     }
 
     static SmallPicture of(RgbImage picture) {

@@ -20,9 +20,12 @@ final class SmallPictureScaler implements AutoCloseable {
 
     private SwsContext context = new SwsContext((Pointer) null);
 
-    /** @throws IllegalStateException when FFmpeg cannot convert this pixel format */
-    SmallPicture process(AVFrame picture) {
-        FrameSize size = SmallPicture.size(picture.width(), picture.height());
+    /**
+     * @param stored the size of the video's first frame, not turned
+     * @throws IllegalStateException when FFmpeg cannot convert this pixel format
+     */
+    SmallPicture process(AVFrame picture, FrameSize stored) {
+        FrameSize size = SmallPicture.size(stored.width(), stored.height());
         int width = size.width();
         int height = size.height();
         int stride = (width + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;

@@ -15,6 +15,7 @@ import org.bytedeco.ffmpeg.avformat.AVFormatContext;
 import org.bytedeco.ffmpeg.avformat.AVIndexEntry;
 import org.bytedeco.ffmpeg.avformat.AVStream;
 import org.bytedeco.ffmpeg.avutil.AVDictionary;
+import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.avutil.AVRational;
 import org.bytedeco.ffmpeg.global.avcodec;
 import org.bytedeco.ffmpeg.global.avformat;
@@ -241,6 +242,13 @@ final class VideoContainer implements AutoCloseable {
                 }
             }
             return entries == 0 ? declared : Math.min(declared, shown);
+        }
+    }
+
+    /** Width over height of a pixel of a decoded frame; 1 where the file does not say. */
+    double pixelAspect(AVFrame frame) {
+        try (AVRational ratio = avformat.av_guess_sample_aspect_ratio(container, container.streams(stream), frame)) {
+            return ratio.num() > 0 && ratio.den() > 0 ? (double) ratio.num() / ratio.den() : 1;
         }
     }
 

@@ -160,20 +160,29 @@ final class VideoDecoder implements AutoCloseable {
         return (picture.flags() & AVFrame.AV_FRAME_FLAG_KEY) != 0;
     }
 
-    /** Width of the decoded frame, upright, in pixels. */
-    int width() {
-        return orientation.swapsSides() ? picture.height() : picture.width();
+    /** Size of the decoded frame, upright. */
+    FrameSize size() {
+        return new FrameSize(picture.width(), picture.height()).turned(orientation);
     }
 
-    /** Height of the decoded frame, upright, in pixels. */
-    int height() {
-        return orientation.swapsSides() ? picture.width() : picture.height();
+    Orientation orientation() {
+        return orientation;
     }
 
-    /** The decoded frame, as players show it; one whose longer side has more than {@code longest} pixels is reduced. */
-    RgbImage image(int longest) {
+    /** Width over height of a pixel, upright; 1 unless the video is anamorphic. */
+    double pixelAspect() {
+        double stored = container.pixelAspect(picture);
+        return orientation.swapsSides() ? 1 / stored : stored;
+    }
+
+    /**
+     * The decoded frame, as players show it.
+     *
+     * @param size what it is scaled to, upright
+     */
+    RgbImage image(FrameSize size, boolean toneMapped) {
         try {
-            return orientation.apply(converter.convert(picture, longest));
+            return orientation.apply(converter.convert(picture, size.turned(orientation), toneMapped));
         } catch (IllegalStateException e) {
             throw new FlowCutException(ErrorType.BAD_INPUT, file + ": " + e.getMessage(), e);
         }

@@ -41,15 +41,28 @@ final class VideoIds {
      * @param name of its file without the ending, or of its folder; the id where the user chose one
      * @param depth how many names at the end of its URI lie below the input that it was found in; 1 for an input itself
      * @param chosen whether the name is an id that the user chose
+     * @param choice empty where it has no settings of its own
      */
-    record Found(String name, String uri, int depth, boolean chosen, Optional<ArtifactRef> frameList) {
+    record Found(
+            String name,
+            String uri,
+            int depth,
+            boolean chosen,
+            Optional<ArtifactRef> frameList,
+            Optional<VideoSource.Choice> choice) {
         /** @param input the folder that it was found in or below, or the video itself */
         static Found at(Location video, String name, Location input) {
             List<String> names = video.names();
             List<String> above = input.names();
             boolean below = names.size() > above.size()
                     && names.subList(0, above.size()).equals(above);
-            return new Found(name, video.uri(), below ? names.size() - above.size() : 1, false, Optional.empty());
+            return new Found(
+                    name,
+                    video.uri(),
+                    below ? names.size() - above.size() : 1,
+                    false,
+                    Optional.empty(),
+                    Optional.empty());
         }
     }
 

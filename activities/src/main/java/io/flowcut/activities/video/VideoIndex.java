@@ -28,7 +28,15 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = VideoIndex.Distinct.class, name = "distinct")
 })
 public sealed interface VideoIndex {
+    /** Frames a second of a folder of frames, and of a file whose time stamps do not say. */
+    double USUAL_RATE = 25;
+
     int frames();
+
+    /** The time from the first frame to this one. */
+    default double seconds(int frame) {
+        return frame / USUAL_RATE;
+    }
 
     /** The index of the same content as it was read once, when the video's digest was this one; else empty. */
     Optional<VideoIndex> earlier(String digest);
@@ -93,6 +101,8 @@ public sealed interface VideoIndex {
      * @param seekable whether the time stamps rise strictly, so that they tell which frame was decoded
      * @param content SHA-256 of a file whose frames are mirrored, as players show them; then the video's digest is another one,
      *     since labels were made once of frames that were only turned. Null for any other file, whose digest this is
+     * @param toneMapped whether its frames are HDR, and read as SDR
+     * @param pixelAspect width over height of a pixel of an anamorphic video; else 0
      */
     record File(
             long size,
@@ -104,8 +114,26 @@ public sealed interface VideoIndex {
             boolean seekable,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String content)
+            String content,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean toneMapped,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) double pixelAspect)
             implements VideoIndex {
+
+        @Override
+        public double seconds(int frame) {
+            return seekable
+                    ? (double) (timestamps[frame] - timestamps[0]) * timeBaseNumerator / timeBaseDenominator
+                    : frame / rate().orElse(USUAL_RATE);
+        }
+
+        private OptionalDouble rate() {
+            LongSummaryStatistics times = Arrays.stream(timestamps).summaryStatistics();
+            double units = (double) times.getMax() - times.getMin();
+            double rate = (frames() - 1) / (units * timeBaseNumerator / timeBaseDenominator);
+            return rate >= 1 && rate <= 240 ? OptionalDouble.of(rate) : OptionalDouble.empty();
+        }
+
         static String mirrored(String content) {
             return new Sha256().text(content).text("mirrored").hex();
         }
@@ -126,20 +154,29 @@ public sealed interface VideoIndex {
                             timestamps,
                             keyFrames,
                             seekable,
-                            null))
+                            null,
+                            toneMapped,
+                            pixelAspect))
                     : Optional.empty();
         }
     }
 
     /**
-     * The frames of a video that do not repeat the one before.
+     * A {@link View} of a video.
      *
      * @param digest SHA-256 over the whole video
      * @param whole index of the whole video
      * @param wholeFrames number of all its frames
-     * @param places for each distinct frame its index in the whole video, ascending from 0
+     * @param places for each frame of the view its index in the whole video, ascending
+     * @param layout null where the view lacks nothing but repeats
      */
-    record Distinct(String digest, ArtifactRef whole, int wholeFrames, int[] places) implements VideoIndex {
+    record Distinct(
+            String digest,
+            ArtifactRef whole,
+            int wholeFrames,
+            int[] places,
+            @JsonInclude(JsonInclude.Include.NON_NULL) View.@Nullable Layout layout)
+            implements VideoIndex {
         @Override
         public int frames() {
             return places.length;
@@ -150,14 +187,21 @@ public sealed interface VideoIndex {
             return Optional.empty();
         }
 
+        /** @param video the whole video, or the view as a video of its own */
+        View view(VideoInfo video) {
+            return new View(
+                    places,
+                    layout == null ? View.Layout.whole(places, wholeFrames, video.width(), video.height()) : layout);
+        }
+
         /** What the probe said about the whole video. */
         VideoInfo of(VideoInfo distinct) {
             return new VideoInfo(
                     distinct.source(),
                     digest,
                     wholeFrames,
-                    distinct.width(),
-                    distinct.height(),
+                    layout == null ? distinct.width() : layout.width(),
+                    layout == null ? distinct.height() : layout.height(),
                     whole,
                     distinct.warnings());
         }
@@ -183,7 +227,7 @@ public sealed interface VideoIndex {
             throw FlowCutException.badInput(place.toString(), "the index belongs to another video");
         }
         if (index instanceof Distinct distinct) {
-            return new DistinctFrames(open(distinct.of(info), storage, longest), distinct.places());
+            return new ViewFrames(side -> open(distinct.of(info), storage, side), distinct.view(info), longest);
         }
         return index instanceof Folder folder
                 ? new FolderFrames(storage, place, info, folder, longest)
@@ -192,13 +236,16 @@ public sealed interface VideoIndex {
 
     /** How fast a video runs; empty for a folder of frames, and for a file whose time stamps do not say. */
     static OptionalDouble framesPerSecond(VideoInfo info, ArtifactStore store) {
-        if (!(readJson(store, info.index(), VideoIndex.class) instanceof File file) || file.frames() < 2) {
-            return OptionalDouble.empty();
-        }
-        LongSummaryStatistics times = Arrays.stream(file.timestamps()).summaryStatistics();
-        double units = (double) times.getMax() - times.getMin();
-        double rate = (file.frames() - 1) / (units * file.timeBaseNumerator() / file.timeBaseDenominator());
-        return rate >= 1 && rate <= 240 ? OptionalDouble.of(rate) : OptionalDouble.empty();
+        return readJson(store, info.index(), VideoIndex.class) instanceof File file
+                ? file.rate()
+                : OptionalDouble.empty();
+    }
+
+    /** Width over height of a pixel, as players show it. */
+    static double pixelAspect(VideoInfo info, ArtifactStore store) {
+        return readJson(store, info.index(), VideoIndex.class) instanceof File file && file.pixelAspect() > 0
+                ? file.pixelAspect()
+                : 1;
     }
 
     /** Stores an index, a list of frame names, or what else the probe notes. */

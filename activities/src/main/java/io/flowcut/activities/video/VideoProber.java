@@ -3,10 +3,12 @@ package io.flowcut.activities.video;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Footage;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.time.Clock;
@@ -15,18 +17,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads a video once from end to end: number, size and digest of its frames, and the index that they are found by. A video
+ * Finds the number, size and digest of the frames of a video, the index that they are found by, and its {@link View}. A video
  * that was probed before and did not change since is answered from the store. Thread-safe.
  */
 public final class VideoProber {
+    private static final Logger LOG = LoggerFactory.getLogger(VideoProber.class);
+
     /** Cameras make frames of 8192 pixels, some of 12288. */
     private static final int LONGEST = 16384;
 
     static final long MOST_PIXELS = 1L << 27;
-    private static final int SMALLEST = 16;
+    static final int SMALLEST = 16;
     private static final int SMALLEST_USEFUL = 64;
 
     private final Storage storage;
@@ -45,15 +53,23 @@ public final class VideoProber {
     }
 
     /**
-     * What a probe found out, apart from where the index lies.
+     * What a probe found out, apart from where the indices lie.
      *
      * @param digest SHA-256 over the video
-     * @param distinct number of frames that do not repeat the one before
+     * @param viewDigest stands for its view; null where that is the video as it is
      * @param warnings oddities that the user should know of
      */
-    record Probed(String digest, int frames, int distinct, int width, int height, List<String> warnings) {
-        /** @param distinctIndex where there are repeats, which frames are none */
-        VideoInfo info(VideoSource source, ArtifactRef index, Optional<ArtifactRef> distinctIndex) {
+    record Probed(
+            String digest,
+            int frames,
+            int width,
+            int height,
+            List<String> warnings,
+            @Nullable String viewDigest,
+            int viewFrames,
+            Footage footage) {
+
+        VideoInfo info(VideoSource source, ArtifactRef index, Optional<ArtifactRef> view) {
             return new VideoInfo(
                     source,
                     digest,
@@ -62,22 +78,31 @@ public final class VideoProber {
                     height,
                     index,
                     warnings,
-                    distinctIndex.map(found -> new VideoInfo.Distinct(
-                            new Sha256()
-                                    .text("distinct " + RepeatFinder.VERSION)
-                                    .text(digest)
-                                    .hex(),
-                            distinct,
-                            found)));
+                    Optional.ofNullable(viewDigest)
+                            .map(name -> new VideoInfo.Distinct(name, viewFrames, view.orElseThrow())),
+                    Optional.of(footage).filter(found -> !found.equals(Footage.plain(frames, width, height))));
         }
     }
 
     /**
-     * What was found out, and the index.
+     * The whole video.
      *
-     * @param distinct indices of the frames that do not repeat the one before
+     * @param survey has seen all frames, whole; empty where they were not decoded on the way
      */
-    record Result(Probed probed, VideoIndex index, int[] distinct) {}
+    record Result(
+            String digest,
+            FrameSize size,
+            VideoIndex index,
+            List<String> warnings,
+            Optional<ToneMap> hdr,
+            Optional<Survey> survey) {}
+
+    /**
+     * What would be labelled of a video.
+     *
+     * @param rate labelled frames a second
+     */
+    public record Length(LabelledFrames labelled, double rate) {}
 
     /** Like {@link #probe(VideoSource, IntConsumer)} without progress. */
     public VideoInfo probe(VideoSource source) {
@@ -90,9 +115,63 @@ public final class VideoProber {
      * @param framesSeen told of the number of frames seen so far, after each frame, and with no new one while a file is
      *     fetched or hashed; what it throws ends the probe
      * @throws FlowCutException of type BadInput that names the file: nothing there, no frames, a frame that is empty,
-     *     truncated, damaged, too small, too large, or of another size than those before
+     *     truncated, damaged, too small or too large, a folder with frames of several sizes, a range or region that it does not have
      */
     public VideoInfo probe(VideoSource source, IntConsumer framesSeen) {
+        FileSystem.Entry entry = entry(source);
+        List<FileSystem.Entry> files = entry.folder() ? frames(source, entry.location()) : List.of(entry);
+        ProbeCache.State state = cache.state(files, source.choice());
+        Optional<VideoInfo> known = cache.find(state, source);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        Selection selection = new Selection(source, store);
+        boolean whole = !source.settings().restricts();
+        Function<Result, VideoInfo> finish = result -> {
+            ViewFinder.Found found = new ViewFinder(storage, source, result, framesSeen).process();
+            cache.remember(state, found.probed(), found.index(), found.view());
+            return found.probed().info(source, found.index(), found.view());
+        };
+        if (entry.folder()) {
+            return finish.apply(new FolderProbe(storage, whole).probe(files, framesSeen));
+        }
+        if (!whole) {
+            Result listed = new FileProbe(storage, entry, selection, framesSeen).probe(FileProbe.Effort.LIST);
+            try {
+                return finish.apply(listed);
+            } catch (FlowCutException e) {
+                if (e.type() != ErrorType.BAD_INPUT) {
+                    throw e;
+                }
+                LOG.info("{}; its packets do not tell its frames, so all of it is decoded", e.getMessage());
+            }
+        }
+        return finish.apply(new FileProbe(storage, entry, selection, framesSeen).probe(FileProbe.Effort.DECODE));
+    }
+
+    /**
+     * Counts the frames to label, as a rule without decoding them.
+     *
+     * @throws FlowCutException of type BadInput as {@link #probe} does
+     */
+    public Length length(VideoSource source) {
+        FileSystem.Entry entry = entry(source);
+        Selection selection = new Selection(source, store);
+        VideoIndex index = entry.folder()
+                ? new VideoIndex.Folder(
+                        frames(source, entry.location()).stream()
+                                .map(frame ->
+                                        new VideoIndex.Frame(frame.location().name(), ""))
+                                .toList(),
+                        null)
+                : new FileProbe(storage, entry, selection, frames -> {})
+                        .probe(FileProbe.Effort.COUNT)
+                        .index();
+        LabelledFrames labelled = selection.frames(index.frames(), index::seconds);
+        return new Length(labelled, Selection.rate(labelled, index::seconds));
+    }
+
+    private FileSystem.Entry entry(VideoSource source) {
         Location place = Location.of(source.uri());
         FileSystem.Entry entry = storage.files()
                 .stat(place)
@@ -100,23 +179,7 @@ public final class VideoProber {
         if (!entry.folder() && source.frameList().isPresent()) {
             throw FlowCutException.badInput(place.toString(), "a list of frames needs a folder, and this is a file");
         }
-        List<FileSystem.Entry> files = entry.folder() ? frames(source, place) : List.of(entry);
-        ProbeCache.State state = cache.state(files);
-        Optional<VideoInfo> known = cache.find(state, source);
-        if (known.isPresent()) {
-            return known.get();
-        }
-        Result result = entry.folder()
-                ? new FolderProbe(storage).probe(files, framesSeen)
-                : new FileProbe(storage, entry).probe(framesSeen);
-        Probed probed = result.probed();
-        ArtifactRef index = VideoIndex.writeJson(store, result.index());
-        Optional<ArtifactRef> distinct = probed.distinct() == probed.frames()
-                ? Optional.empty()
-                : Optional.of(VideoIndex.writeJson(
-                        store, new VideoIndex.Distinct(probed.digest(), index, probed.frames(), result.distinct())));
-        cache.remember(state, probed, index, distinct);
-        return probed.info(source, index, distinct);
+        return entry;
     }
 
     private List<FileSystem.Entry> frames(VideoSource source, Location folder) {

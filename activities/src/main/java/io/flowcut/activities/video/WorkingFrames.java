@@ -21,7 +21,13 @@ public final class WorkingFrames {
 
     /** Opens a video as {@link VideoIndex#open} does, with frames of the size that {@link #of} says. */
     public static FrameSource open(VideoInfo video, Storage storage) {
-        return isLarge(video) ? new ReducedFrames(video, storage, REDUCED) : VideoIndex.open(video, storage);
+        if (isLarge(video)) {
+            return new ReducedFrames(video, storage, REDUCED);
+        }
+        // A small region of a large video needs the same large decoder.
+        boolean ofLarge = RecentIndices.read(storage.artifacts(), video.index()) instanceof VideoIndex.Distinct view
+                && isLarge(view.of(video));
+        return ofLarge ? new ReducedFrames(video, storage, LARGEST) : VideoIndex.open(video, storage);
     }
 
     /** The video with the size of the frames that are worked on. */

@@ -42,7 +42,7 @@ class PictureConverterTest {
             }
         }
         try (PictureConverter converter = new PictureConverter()) {
-            RgbImage image = converter.convert(frame, WIDTH);
+            RgbImage image = converter.convert(frame, new FrameSize(frame.width(), frame.height()), true);
             assertThat(image.width()).isEqualTo(WIDTH);
             int low = 255;
             int high = 0;

@@ -12,7 +12,8 @@ class RecentIndicesTest {
 
     private ArtifactRef index(int frames) {
         long[] timestamps = LongStream.range(0, frames).toArray();
-        return VideoIndex.writeJson(store, new VideoIndex.File(1, 1, 1, 30, timestamps, new int[] {0}, true, null));
+        return VideoIndex.writeJson(
+                store, new VideoIndex.File(1, 1, 1, 30, timestamps, new int[] {0}, true, null, false, 0));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ class RepeatFinderTest {
     void aStillVideoIsOneFrameWithAWarning() throws Exception {
         VideoInfo info = probe(TestVideo.h264("mp4", WIDTH, HEIGHT).showing(frame -> square(0, 0)), 30);
         assertThat(info.frames()).isEqualTo(30);
-        assertThat(info.withoutRepeats().frames()).isEqualTo(1);
+        assertThat(info.view().frames()).isEqualTo(1);
         assertThat(info.warnings()).singleElement().asString().startsWith("nothing moves in all 30 frames");
     }
 
@@ -84,7 +85,7 @@ class RepeatFinderTest {
     void aVideoWithoutRepeatsIsItsOwnDistinctFrames() throws Exception {
         VideoInfo info = probe(TestVideo.h264("mp4", WIDTH, HEIGHT), 12);
         assertThat(info.distinct()).isEmpty();
-        assertThat(info.withoutRepeats()).isSameAs(info);
+        assertThat(info.view()).isSameAs(info);
     }
 
     @Test
@@ -94,7 +95,7 @@ class RepeatFinderTest {
         }
         VideoInfo info = prober.probe(source(folder.resolve("frames")));
         assertThat(places(info)).containsExactly(0, 2, 4, 6);
-        try (FrameSource distinct = VideoIndex.open(info.withoutRepeats(), Storage.local(store));
+        try (FrameSource distinct = VideoIndex.open(info.view(), Storage.local(store));
                 FrameSource all = VideoIndex.open(info, Storage.local(store))) {
             assertThat(distinct.name(3)).isEqualTo("6");
             assertThat(distinct.read(3).pixels()).isEqualTo(all.read(6).pixels());
@@ -108,16 +109,18 @@ class RepeatFinderTest {
     }
 
     private int[] places(VideoInfo info) {
-        Repeats repeats = Repeats.of(info, store);
-        return IntStream.range(0, repeats.distinct()).map(repeats::first).toArray();
+        View view = View.of(info, store);
+        return IntStream.range(0, view.frames()).map(view::place).toArray();
     }
 
     private VideoInfo probe(TestVideo video, int frames) throws Exception {
         return prober.probe(source(video.write(folder.resolve("clip.bin"), frames)));
     }
 
+    /** Repeats alone are looked for. */
     private static VideoSource source(Path path) {
-        return new VideoSource("clip", path.toUri().toString(), Optional.empty());
+        return new VideoSource("clip", path.toUri().toString(), Optional.empty())
+                .with(FootageConfig.DEFAULT.withoutAutoStride());
     }
 
     /** A textured square of 24 pixels that stands so far to the right before a still, textured wall, with noise of so many levels. */

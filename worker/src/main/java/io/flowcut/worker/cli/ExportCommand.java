@@ -1,6 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.dataset.RunFootage;
 import io.flowcut.activities.dataset.SafeNames;
 import io.flowcut.activities.dataset.benchmark.DatasetOpener;
 import io.flowcut.activities.dataset.benchmark.DatasetPart;
@@ -26,6 +27,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -105,7 +107,8 @@ final class ExportCommand extends BaseCommand {
         }
         LabelledDataset opened = new DatasetOpener(set).open(path);
         boolean ours = DatasetOpener.isLabels(path);
-        LabelledDataset dataset = new DatasetPart(opened, video, classes || !ours);
+        LabelledDataset dataset =
+                new DatasetPart(opened, video, classes || !ours, ours ? RunFootage.read(folder()) : Map.of());
         PolygonLoss loss = new PolygonLoss();
         long objects = write(dataset, ours, loss, target.toAbsolutePath().normalize());
         terminal()
@@ -134,9 +137,13 @@ final class ExportCommand extends BaseCommand {
         };
     }
 
-    private long withPictures(LabelledDataset dataset, boolean ours, PolygonLoss loss, Path out) {
+    private Path folder() {
         Path absolute = path.toAbsolutePath().normalize();
-        Path folder = Files.isDirectory(absolute) ? absolute : absolute.resolveSibling("");
+        return Files.isDirectory(absolute) ? absolute : absolute.resolveSibling("");
+    }
+
+    private long withPictures(LabelledDataset dataset, boolean ours, PolygonLoss loss, Path out) {
+        Path folder = folder();
         FlowCutConfig config = new ConfigLoader(new ConfigSchema(), environment()).load(Optional.empty(), List.of());
         try (WorkFolder work = new WorkFolder();
                 Storage storage = new Storage(

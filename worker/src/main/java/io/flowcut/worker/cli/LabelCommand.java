@@ -1,9 +1,13 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.LabelJob;
+import io.flowcut.worker.run.PreviewJob;
+import io.flowcut.worker.service.EmbeddedService;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,6 +28,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  flowcut label clip.mp4 --out out/clip",
+            "  flowcut label gate.mp4 --out out/gate --start 1:30 --end 2:00 --ignore 0,0,320,40 --preview",
             "  flowcut label frames/ --out out/frames --set ncut.maxMasks=5",
             "  flowcut label videos/*.mp4 --out out/all --config settings.yaml --json | tail -1",
             "",
@@ -39,6 +44,12 @@ class LabelCommand extends BaseCommand {
             paramLabel = "DIR",
             description = "Folder for the outputs, or s3://bucket/prefix.")
     private String out;
+
+    @Option(
+            names = "--preview",
+            description =
+                    "Label three seconds of up to three inputs on this machine, into OUT/preview, and estimate how long the whole job would take.")
+    private boolean preview;
 
     @Mixin
     private ConfigOptions config;
@@ -57,7 +68,12 @@ class LabelCommand extends BaseCommand {
     @Override
     public final Integer call() {
         LabelJob job = new LabelJob(videos.inputs(), videos.name().orElseGet(() -> folderName(out)));
-        FlowCutConfig loaded = config.load(environment(), settings());
+        FlowCutConfig loaded = config.load(
+                environment(),
+                Stream.concat(videos.settings().stream(), settings().stream()).toList());
+        if (preview) {
+            return preview(new PreviewJob(job), loaded);
+        }
         return run(
                 job,
                 loaded,
@@ -65,6 +81,19 @@ class LabelCommand extends BaseCommand {
                 temporal.services(environment()),
                 output,
                 labelled -> program().reporter().report(labelled, loaded.storage(), output));
+    }
+
+    /** With a store and scratch of its own, since results that are reused would say nothing of the time. */
+    private int preview(PreviewJob job, FlowCutConfig loaded) {
+        try (WorkFolder work = new WorkFolder()) {
+            return run(
+                    job,
+                    loaded.with(loaded.storage().in(work.path())),
+                    Location.of(out).resolve("preview").toString(),
+                    EmbeddedService::new,
+                    output,
+                    previewed -> program().reporter().report(previewed, output));
+        }
     }
 
     /** The last name of an output folder or prefix. */

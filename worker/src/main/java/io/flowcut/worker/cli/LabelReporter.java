@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
+import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.worker.tracking.RunTracking;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
@@ -10,6 +11,7 @@ import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Tells MLflow of finished labelling runs, and says what came out of them. */
 final class LabelReporter {
@@ -39,6 +41,38 @@ final class LabelReporter {
         // Last, for a server may take its time.
         track(finished, storage);
         return exitCode(finished.summary());
+    }
+
+    /** The same for a preview, of which MLflow is not told. */
+    int report(PreviewJob.Previewed preview, OutputOptions output) {
+        LabelJob.Labelled sample = preview.sample();
+        if (!output.quiet) {
+            print(sample.summary(), sample.report());
+            terminal.printf(
+                    "the whole job: %s, %s%s, about %s on this machine%n",
+                    count(preview.videos(), "video"),
+                    preview.exact() ? "" : "about ",
+                    count(preview.frames(), "frame"),
+                    duration(preview.seconds()));
+        }
+        if (output.json) {
+            Map<String, Object> result = result(sample.summary(), sample.report());
+            result.put(
+                    "estimate",
+                    new TreeMap<>(Map.of(
+                            "videos", preview.videos(), "frames", preview.frames(), "seconds", preview.seconds())));
+            terminal.json(result);
+        }
+        return exitCode(sample.summary());
+    }
+
+    private static String duration(double seconds) {
+        if (seconds < 120) {
+            return count(Math.round(seconds), "second");
+        }
+        return seconds < 2 * 3600
+                ? count(Math.round(seconds / 60), "minute")
+                : String.format(Locale.ROOT, "%.1f hours", seconds / 3600);
     }
 
     private static Map<String, Object> result(RunSummary summary, String report) {

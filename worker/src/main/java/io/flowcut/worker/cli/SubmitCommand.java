@@ -80,7 +80,7 @@ final class SubmitCommand extends BaseCommand {
                 .setPriorityKey(priority)
                 .setFairnessKey(fairnessKey)
                 .build();
-        FlowCutConfig loaded = config.load(environment());
+        FlowCutConfig loaded = config.load(environment(), videos.settings());
         JobOutput output = JobOutput.of(out);
         LabelJob job = new LabelJob(videos.inputs(), videos.name().orElseGet(output::name));
         // Traces begin here; metrics are a worker's.

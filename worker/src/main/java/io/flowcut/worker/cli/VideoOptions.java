@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -17,6 +18,46 @@ public final class VideoOptions {
 
     @Option(names = "--name", paramLabel = "NAME", description = "Name of the dataset; default: that of the folder.")
     private String name;
+
+    @Option(
+            names = "--start",
+            paramLabel = "TIME",
+            description = "Label from here on: seconds (90), a time (1:30) or a frame number (2250f).")
+    private Optional<String> start = Optional.empty();
+
+    @Option(names = "--end", paramLabel = "TIME", description = "Label up to here.")
+    private Optional<String> end = Optional.empty();
+
+    @Option(names = "--fps", paramLabel = "RATE", description = "Label only so many frames a second.")
+    private Optional<String> fps = Optional.empty();
+
+    @Option(
+            names = "--region",
+            paramLabel = "AREA",
+            description =
+                    "Look only here: X,Y,WIDTH,HEIGHT in pixels or percent, or a mask image (white = inside). Repeatable.")
+    private List<String> region = new ArrayList<>();
+
+    @Option(
+            names = "--ignore",
+            paramLabel = "AREA",
+            description = "Ignore this area, written like --region. Repeatable.")
+    private List<String> ignore = new ArrayList<>();
+
+    /** The options that stand for settings, as assignments. */
+    List<String> settings() {
+        List<String> settings = new ArrayList<>();
+        start.ifPresent(time -> settings.add("footage.start=" + time));
+        end.ifPresent(time -> settings.add("footage.end=" + time));
+        fps.ifPresent(rate -> settings.add("footage.fps=" + rate));
+        if (!region.isEmpty()) {
+            settings.add("footage.region=" + String.join(";", region));
+        }
+        if (!ignore.isEmpty()) {
+            settings.add("footage.ignore=" + String.join(";", ignore));
+        }
+        return settings;
+    }
 
     /** Videos as they were typed, at least one. */
     List<String> inputs() {

@@ -35,6 +35,10 @@ public record FlowCutConfig(
             MetricsConfig.DEFAULT,
             LogConfig.DEFAULT);
 
+    public FlowCutConfig with(StorageConfig other) {
+        return new FlowCutConfig(pipeline, assembly, training, other, models, worker, metrics, log);
+    }
+
     /** This process with what another one asks to compute. */
     public FlowCutConfig with(PipelineConfig other) {
         return new FlowCutConfig(other, assembly, training, storage, models, worker, metrics, log);

@@ -119,6 +119,19 @@ public record StorageConfig(
         return scratchFolder().toAbsolutePath().resolveSibling("runs").resolve(id.substring(0, 16));
     }
 
+    /** The same with the store and scratch in a folder. */
+    public StorageConfig in(Path folder) {
+        return new StorageConfig(
+                folder.resolve("artifacts").toString(),
+                endpoint,
+                region,
+                pathStyle,
+                profile,
+                retries,
+                folder.resolve("scratch").toString(),
+                scratchLimit);
+    }
+
     private Path scratchFolder() {
         if (!scratch.isBlank()) {
             return Path.of(scratch);

@@ -114,7 +114,7 @@ final class StepMetrics extends WorkerInterceptorBase {
         } else if (result instanceof MatchingResult matching) {
             stage(matching.stats());
         } else if (arguments.length == 1 && arguments[0] instanceof ExportRequest export) {
-            stage(new StepStats("export", export.video().info().frames(), 0, seconds));
+            stage(new StepStats("export", export.video().info().labelled().count(), 0, seconds));
         }
     }
 

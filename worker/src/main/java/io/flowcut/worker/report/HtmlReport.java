@@ -15,7 +15,9 @@ import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.RgbImage;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
@@ -133,9 +135,10 @@ public final class HtmlReport {
             if (number < shown) {
                 try (FrameSource frames = opener.apply(video.info())) {
                     Corrections corrections = checked.apply(video.info());
-                    new VideoSection(out, video, tracks, corrections, frames, pictures).write();
+                    new VideoSection(out, video, tracks, corrections, frames, View.of(video.info(), store), pictures)
+                            .write();
                     if (number % ((shown + SHEET - 1) / SHEET) == 0) {
-                        addTo(sheet, tracks, frames, Math.max(1, SHEET / shown));
+                        addTo(sheet, tracks, video.info().labelled(), frames, Math.max(1, SHEET / shown));
                     }
                 }
             }
@@ -154,10 +157,11 @@ public final class HtmlReport {
     }
 
     /** Adds frames of a video, spread evenly over it. */
-    private static void addTo(PictureSheet sheet, VideoTracks tracks, FrameSource frames, int most) {
-        int count = Math.min(tracks.frames(), most);
+    private static void addTo(
+            PictureSheet sheet, VideoTracks tracks, LabelledFrames labelled, FrameSource frames, int most) {
+        int count = Math.min(labelled.count(), most);
         for (int i = 0; i < count; i++) {
-            int frame = (2 * i + 1) * tracks.frames() / (2 * count);
+            int frame = labelled.frame((2 * i + 1) * labelled.count() / (2 * count));
             RgbImage picture = frames.read(frame);
             MaskOverlay labels = new MaskOverlay(picture.buffered());
             for (Track track : tracks.tracks()) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.video.Footage;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -128,6 +129,7 @@ public record RunSummary(
      * @param uri where it was read from
      * @param digest SHA-256 of its content
      * @param shots the first frame of each shot
+     * @param footage what is labelled of it, and what was detected
      */
     public record Video(
             String videoId,
@@ -141,6 +143,7 @@ public record RunSummary(
             int segments,
             List<Step> steps,
             List<Integer> shots,
+            Footage footage,
             List<String> warnings) {
         public Video {
             shots = List.copyOf(shots);

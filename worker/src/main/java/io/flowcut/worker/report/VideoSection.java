@@ -3,12 +3,14 @@ package io.flowcut.worker.report;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.PictureEncoder;
 import io.flowcut.activities.video.RgbImage;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The part of the page's data that belongs to one video. */
@@ -38,6 +41,7 @@ final class VideoSection {
     private final VideoTracks tracks;
     private final Map<Integer, String> classes = new HashMap<>();
     private final FrameSource frames;
+    private final View view;
     private final int pictures;
     private final int width;
     private final int height;
@@ -48,7 +52,9 @@ final class VideoSection {
             VideoTracks tracks,
             Corrections corrections,
             FrameSource frames,
+            View view,
             int pictures) {
+        this.view = view;
         this.out = out;
         this.info = video.info();
         this.shots = video.shots();
@@ -69,6 +75,7 @@ final class VideoSection {
         out.writeNumberField("sourceWidth", info.width());
         out.writeNumberField("sourceHeight", info.height());
         out.writeNumberField("totalFrames", info.frames());
+        out.writeObjectField("footage", info.footage());
         out.writeArrayFieldStart("shots");
         for (int first : shots) {
             out.writeNumber(first);
@@ -103,7 +110,7 @@ final class VideoSection {
 
     private void writeFrames() throws IOException {
         List<List<Overlay>> overlays = overlaysByFrame();
-        int shown = Math.min(pictures, info.frames());
+        int shown = Math.min(pictures, info.labelled().count());
         out.writeArrayFieldStart("frames");
         Deque<CompletableFuture<String>> ahead = new ArrayDeque<>();
         for (int i = 0; i < shown; i++) {
@@ -116,6 +123,11 @@ final class VideoSection {
             out.writeNumberField("index", frame);
             out.writeStringField("name", frames.name(frame));
             out.writeStringField("image", ahead.removeFirst().join());
+            Optional<Rle> lookedAt = view.lookedAt(frame);
+            if (lookedAt.isPresent()) {
+                out.writeFieldName("lookedAt");
+                writeRuns(lookedAt.get().decode());
+            }
             out.writeArrayFieldStart("masks");
             for (Overlay overlay : overlays.get(frame)) {
                 out.writeStartArray();
@@ -130,7 +142,7 @@ final class VideoSection {
     }
 
     private int frame(int picture, int shown) {
-        return (int) ((long) picture * info.frames() / shown);
+        return info.labelled().frame((int) ((long) picture * info.labelled().count() / shown));
     }
 
     private List<List<Overlay>> overlaysByFrame() {

@@ -52,6 +52,7 @@ final class RequestActivitiesImpl implements RequestActivities {
             PipelineConfig config = ConfigLoader.ofRequest(asked.settings(), PipelineConfig.DEFAULT)
                     .pipeline();
             asked.inputs().forEach(RequestActivitiesImpl::place);
+            config.footage().masks().forEach(RequestActivitiesImpl::place);
             place(asked.output());
             return labels.open(asked, config, run(context.getInfo()), knowsAttributes(context), progress::finished);
         });

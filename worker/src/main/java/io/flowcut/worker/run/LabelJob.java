@@ -78,7 +78,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
                 Optional.empty()));
     }
 
-    private static Job.Submission<DatasetResult> submission(DatasetRequest request) {
+    static Job.Submission<DatasetResult> submission(DatasetRequest request) {
         return new Job.Submission<>(
                 DatasetWorkflow.class,
                 WorkflowIds.dataset(request),
@@ -105,16 +105,20 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         Location folder = Location.of(RunManifest.published(output));
         KnownVideos known =
                 KnownVideos.read(storage.files(), folder).orElseGet(() -> new StoredLabels(storage).videos(folder));
-        List<VideoSource> videos = new InputResolver(storage).resolve(inputs, known, progress);
-        DatasetRequest request;
-        try (ArtifactSink sink = storage.artifacts().create("application/jsonl")) {
-            videos.forEach(video -> sink.write(line(video)));
-            request = new DatasetRequest(
-                    name, sink.commit(), videos.size(), config, output, attributes, Optional.empty());
-        }
+        List<VideoSource> videos = new InputResolver(storage, config.footage()).resolve(inputs, known, progress);
+        DatasetRequest request = request(storage, videos, config, output, attributes);
         check.accept(request);
         known.write(storage.files(), folder);
         return request;
+    }
+
+    /** The request for videos that were found, whose manifest goes to the store. */
+    DatasetRequest request(
+            Storage storage, List<VideoSource> videos, PipelineConfig config, String output, boolean attributes) {
+        try (ArtifactSink sink = storage.artifacts().create("application/jsonl")) {
+            videos.forEach(video -> sink.write(line(video)));
+            return new DatasetRequest(name, sink.commit(), videos.size(), config, output, attributes, Optional.empty());
+        }
     }
 
     private static byte[] line(VideoSource video) {

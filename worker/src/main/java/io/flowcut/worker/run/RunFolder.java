@@ -219,10 +219,11 @@ final class RunFolder implements AutoCloseable {
             WrittenMasks written = new WrittenMasks(files, root);
             for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {
                 VideoInfo info = video.info();
-                if (written.count(info) != info.frames()) {
+                if (written.count(info) != info.labelled().count()) {
                     throw FlowCutException.storage(
                             name(OutputNames.MASKS + "/" + info.source().videoId()),
-                            "holds " + written.count(info) + " masks for " + info.frames() + " frames; label again",
+                            "holds " + written.count(info) + " masks for "
+                                    + info.labelled().count() + " frames; label again",
                             null);
                 }
             }

@@ -128,6 +128,7 @@ final class SummaryBuilder {
                 result.segmentCount(),
                 steps(result.stats()),
                 result.shots(),
+                info.footage(),
                 info.warnings());
     }
 

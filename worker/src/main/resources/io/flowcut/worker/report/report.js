@@ -153,6 +153,14 @@
       if (mine !== video || video.frames[at] !== frame) return;
       context.drawImage(picture, 0, 0, video.width, video.height);
       const image = context.getImageData(0, 0, video.width, video.height);
+      // What was not looked at is hatched: bars, overlays, and what the user left out.
+      if (frame.lookedAt) {
+        unpack(frame.lookedAt, video.width * video.height).forEach((inside, p) => {
+          if (inside) return;
+          const line = (p % video.width + Math.floor(p / video.width)) % 8 === 0;
+          for (let c = 0; c < 3; c++) image.data[4 * p + c] = line ? 140 : image.data[4 * p + c] * 0.45;
+        });
+      }
       const masks = frame.masks.map(([track, runs]) => [track, unpack(runs, video.width * video.height)]);
       for (const [track, mask] of masks) drawMask(image.data, mask, colour(track), video.width, video.height);
       context.putImageData(image, 0, 0);
@@ -167,11 +175,14 @@
   const drawStrip = (strip) => {
     const pen = strip.getContext("2d");
     pen.clearRect(0, 0, strip.width, strip.height);
-    const cell = strip.width / video.totalFrames;
+    const { first, end } = video.footage.labelled;
+    const cell = strip.width / (end - first);
+    pen.translate(-first * cell, 0);
     strip.paint(pen, cell);
     pen.globalAlpha = 1;
     pen.fillStyle = getComputedStyle(document.body).color;
     pen.fillRect(video.frames[at].index * cell + cell / 2 - 1, 0, 2, strip.height);
+    pen.resetTransform();
   };
   // A line over the frames of the video; a click leads to the frame there.
   const addStrip = (name, title, paint) => {
@@ -183,7 +194,8 @@
     strip.title = `${title}; click to go there`;
     strip.onclick = (event) => {
       const box = strip.getBoundingClientRect();
-      const wanted = ((event.clientX - box.left) / box.width) * video.totalFrames;
+      const { first, end } = video.footage.labelled;
+      const wanted = first + ((event.clientX - box.left) / box.width) * (end - first);
       go(video.frames.reduce((best, f, k) =>
         Math.abs(f.index + 0.5 - wanted) < Math.abs(video.frames[best].index + 0.5 - wanted) ? k : best, 0));
     };
@@ -225,13 +237,21 @@
     });
     if (!video.tracks.length) byId("tracks").append(element("p", "No track in this video."));
   };
+  const traits = ({ labelled, bars, overlays, stride, hdr, toneMapped }) => [
+    labelled.end - labelled.first < video.totalFrames && `frames ${labelled.first} to ${labelled.end - 1}`,
+    labelled.step > 1 && `one frame in ${Number(labelled.step.toFixed(1))}`,
+    bars && "bars cropped",
+    overlays.length && "overlays ignored",
+    stride > 1 && `slow motion, stride ${stride}`,
+    toneMapped && `${hdr} tone-mapped`,
+  ].filter(Boolean);
   const show = (index) => {
     video = data.videos[index];
     byId("videos").value = index;
     canvas.width = video.width;
     canvas.height = video.height;
     byId("scrubber").max = video.frames.length - 1;
-    byId("facts").textContent = `${video.sourceWidth}×${video.sourceHeight}` +
+    byId("facts").textContent = [`${video.sourceWidth}×${video.sourceHeight}`, ...traits(video.footage)].join(", ") +
       (video.frames.length < video.totalFrames ? `, ${video.frames.length} of ${video.totalFrames} frames shown` : "");
     at = 0;
     if (timer) play();

@@ -109,6 +109,7 @@ class HtmlReportTest {
                         0,
                         List.of(),
                         List.of(0),
+                        v.info().footage(),
                         List.of()))
                 .toList();
         String digest = "0".repeat(64);

@@ -13,7 +13,8 @@ public record FlowConfig(
         String model,
 
         @Setting(
-                value = "distance in frames over which optical flow is estimated; raise it for high frame" + " rates",
+                value =
+                        "distance in frames over which optical flow is estimated; footage.autoStride adapts to slow motion without it",
                 min = 1,
                 max = 16)
         int stride,

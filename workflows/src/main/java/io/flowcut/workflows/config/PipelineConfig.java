@@ -10,7 +10,8 @@ public record PipelineConfig(
         MatchingConfig matching,
         PredictionConfig prediction,
         DatasetConfig dataset,
-        OutlineConfig outline) {
+        OutlineConfig outline,
+        FootageConfig footage) {
     /** What {@link #labelledBy} says of the labels of a trained model. */
     public static final String MODEL = "model";
 
@@ -23,11 +24,13 @@ public record PipelineConfig(
             MatchingConfig.DEFAULT,
             PredictionConfig.DEFAULT,
             DatasetConfig.DEFAULT,
-            OutlineConfig.DEFAULT);
+            OutlineConfig.DEFAULT,
+            FootageConfig.DEFAULT);
 
     public PipelineConfig {
         // In histories of earlier programs it is missing.
         outline = outline == null ? OutlineConfig.DEFAULT : outline;
+        footage = footage == null ? FootageConfig.DEFAULT : footage;
     }
 
     /** What the same request meant while {@code matching.minTrackScore} had the default 0: a nightly job keeps its folder over the upgrade. */
@@ -42,7 +45,7 @@ public record PipelineConfig(
                 matching.minTrackFrames(),
                 matching.minMaskScore(),
                 0);
-        return new PipelineConfig(chunk, flow, features, ncut, crf, before, prediction, dataset, outline);
+        return new PipelineConfig(chunk, flow, features, ncut, crf, before, prediction, dataset, outline, footage);
     }
 
     /** Settings with the outlines that are the default. */
@@ -55,7 +58,17 @@ public record PipelineConfig(
             MatchingConfig matching,
             PredictionConfig prediction,
             DatasetConfig dataset) {
-        this(chunk, flow, features, ncut, crf, matching, prediction, dataset, OutlineConfig.DEFAULT);
+        this(
+                chunk,
+                flow,
+                features,
+                ncut,
+                crf,
+                matching,
+                prediction,
+                dataset,
+                OutlineConfig.DEFAULT,
+                FootageConfig.DEFAULT);
     }
 
     /** How the objects are found, and by which steps. */

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param frames number of frames, at least 1
  * @param index frame names and time stamps, as the video package writes them
  * @param warnings oddities that the user should know of
- * @param distinct the frames that do not repeat the one before; empty where none does
+ * @param distinct the frames and pixels that are worked on; empty where these are all, as they are
+ * @param detected what is labelled of it, and what was detected; empty for plain footage
  */
 public record VideoInfo(
         VideoSource source,
@@ -23,14 +24,16 @@ public record VideoInfo(
         int height,
         ArtifactRef index,
         List<String> warnings,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Distinct> distinct) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Distinct> distinct,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Footage> detected) {
     public VideoInfo {
         warnings = List.copyOf(warnings);
         // JSON from before repeats were looked for has none.
         distinct = distinct == null ? Optional.empty() : distinct;
+        detected = detected == null ? Optional.empty() : detected;
     }
 
-    /** A video without repeats. */
+    /** A video that is worked on as it is. */
     public VideoInfo(
             VideoSource source,
             String digest,
@@ -39,11 +42,11 @@ public record VideoInfo(
             int height,
             ArtifactRef index,
             List<String> warnings) {
-        this(source, digest, frames, width, height, index, warnings, Optional.empty());
+        this(source, digest, frames, width, height, index, warnings, Optional.empty(), Optional.empty());
     }
 
     /**
-     * The frames of a video that do not repeat the one before.
+     * The view of a video: its chosen frames without those that repeat another one, or nearly so, cropped to the region.
      *
      * @param digest stands for them, as that of the video does for all frames
      * @param frames number of them, at least 1
@@ -53,17 +56,24 @@ public record VideoInfo(
 
     /** The same video at the place where it lies now. */
     public VideoInfo at(String uri) {
-        VideoSource moved = new VideoSource(source.videoId(), uri, source.frameList());
-        return new VideoInfo(moved, digest, frames, width, height, index, warnings, distinct);
+        VideoSource moved = new VideoSource(source.videoId(), uri, source.frameList(), source.choice());
+        return new VideoInfo(moved, digest, frames, width, height, index, warnings, distinct, detected);
     }
 
-    /**
-     * The distinct frames as a video of their own, in which objects are found as if there were no repeats. The same where there
-     * are none.
-     */
-    public VideoInfo withoutRepeats() {
-        return distinct.map(left ->
-                        new VideoInfo(source, left.digest(), left.frames(), width, height, left.index(), warnings))
+    public Footage footage() {
+        return detected.orElseGet(() -> Footage.plain(frames, width, height));
+    }
+
+    /** The frames that have labels. */
+    public LabelledFrames labelled() {
+        return footage().labelled();
+    }
+
+    /** The view as a video of its own: steps find objects in it, and know nothing of the rest. */
+    public VideoInfo view() {
+        Area region = footage().region();
+        return distinct.map(left -> new VideoInfo(
+                        source, left.digest(), left.frames(), region.width(), region.height(), left.index(), warnings))
                 .orElse(this);
     }
 }

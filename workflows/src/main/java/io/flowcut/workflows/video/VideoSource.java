@@ -1,7 +1,12 @@
 package io.flowcut.workflows.video;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.FootageConfig;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A video to label.
@@ -9,5 +14,48 @@ import java.util.Optional;
  * @param videoId unique in its dataset; letters, digits, dot, dash and underscore, safe as a folder name
  * @param uri a folder of frames or a video file
  * @param frameList names of the frames to use, in order, as a JSON array; empty: all, sorted by name
+ * @param choice empty where the settings are the defaults, so that manifests of earlier releases keep their digests
  */
-public record VideoSource(String videoId, String uri, Optional<ArtifactRef> frameList) {}
+public record VideoSource(
+        String videoId,
+        String uri,
+        Optional<ArtifactRef> frameList,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Choice> choice) {
+
+    public VideoSource {
+        // Earlier releases wrote none.
+        choice = choice == null ? Optional.empty() : choice.filter(one -> !one.equals(Choice.DEFAULT));
+    }
+
+    /** A video with the default settings. */
+    public VideoSource(String videoId, String uri, Optional<ArtifactRef> frameList) {
+        this(videoId, uri, frameList, Optional.empty());
+    }
+
+    /**
+     * What the user wants labelled of a video.
+     *
+     * @param settings those of the run, and over them those of the video's line in a manifest
+     * @param masks the mask images that the settings name, in the store
+     */
+    public record Choice(FootageConfig settings, Map<String, ArtifactRef> masks) {
+        public static final Choice DEFAULT = new Choice(FootageConfig.DEFAULT, Map.of());
+
+        public Choice {
+            masks = Collections.unmodifiableMap(new TreeMap<>(masks));
+        }
+    }
+
+    public FootageConfig settings() {
+        return choice.orElse(Choice.DEFAULT).settings();
+    }
+
+    /** The same video with other settings, which name no other mask images. */
+    public VideoSource with(FootageConfig settings) {
+        return new VideoSource(
+                videoId,
+                uri,
+                frameList,
+                Optional.of(new Choice(settings, choice.orElse(Choice.DEFAULT).masks())));
+    }
+}

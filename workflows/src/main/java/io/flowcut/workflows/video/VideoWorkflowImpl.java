@@ -217,15 +217,20 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                         || Workflow.getVersion("without repeats", Workflow.DEFAULT_VERSION, 1)
                                 == Workflow.DEFAULT_VERSION
                 ? from
-                : new VideoCheckpoint(
-                        info.withoutRepeats(), from.nextChunk(), from.stats(), from.startedMillis(), from.shots());
+                : new VideoCheckpoint(info.view(), from.nextChunk(), from.stats(), from.startedMillis(), from.shots());
     }
 
     private VideoCheckpoint probe(VideoRequest request, VideoStubs stubs) {
         status.stage("probe");
         status.awaitRunning();
+        VideoSource video = request.video();
+        // The user has chosen the stride, or a trained model finds the objects, which needs no motion.
+        if (request.config().flow().stride() > 1
+                || request.config().prediction().named()) {
+            video = video.with(video.settings().withoutAutoStride());
+        }
         return VideoCheckpoint.start(
-                stubs.video().to("Decode and check the video").probe(request.video()), status.startedMillis());
+                stubs.video().to("Decode and check the video").probe(video), status.startedMillis());
     }
 
     @Override

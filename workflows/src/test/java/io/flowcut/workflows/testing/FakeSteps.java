@@ -175,7 +175,8 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
                 index,
                 List.of(),
                 Optional.ofNullable(distinct.get(source.videoId()))
-                        .map(left -> new VideoInfo.Distinct("2".repeat(64), left, index)));
+                        .map(left -> new VideoInfo.Distinct("2".repeat(64), left, index)),
+                Optional.empty());
     }
 
     @Override

@@ -22,10 +22,11 @@ class VideoInfoTest {
                 48,
                 INDEX,
                 List.of(),
-                Optional.of(distinct));
+                Optional.of(distinct),
+                Optional.empty());
         VideoInfo moved = video.at("file:/new/a.mp4");
         assertThat(moved.source().uri()).isEqualTo("file:/new/a.mp4");
-        assertThat(moved.withoutRepeats().frames()).isEqualTo(16);
+        assertThat(moved.view().frames()).isEqualTo(16);
         assertThat(moved.at("file:/old/a.mp4")).isEqualTo(video);
     }
 }

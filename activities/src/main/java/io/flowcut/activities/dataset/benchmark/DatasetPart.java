@@ -3,8 +3,11 @@ package io.flowcut.activities.dataset.benchmark;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.dataset.vis.VisFile;
+import io.flowcut.workflows.video.Footage;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -13,13 +16,16 @@ public final class DatasetPart implements LabelledDataset {
     private final LabelledDataset all;
     private final Optional<LabelledVideo> single;
     private final boolean classes;
+    private final Map<String, Footage> footage;
 
     /**
      * @param video name of the only video; empty: all are wanted
      * @param classes whether kinds of objects are told apart
+     * @param footage what was labelled of the videos, by their names
      * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when there is no such video
      */
-    public DatasetPart(LabelledDataset all, Optional<String> video, boolean classes) {
+    public DatasetPart(LabelledDataset all, Optional<String> video, boolean classes, Map<String, Footage> footage) {
+        this.footage = footage;
         this.all = all;
         this.classes = classes;
         single = video.map(name -> all.videos().stream()
@@ -43,6 +49,19 @@ public final class DatasetPart implements LabelledDataset {
     @Override
     public List<String> frameNames(LabelledVideo video) {
         return all.frameNames(single.orElse(video));
+    }
+
+    @Override
+    public int[] labelledFrames(LabelledVideo video) {
+        Footage known = footage.get(video.name());
+        if (known == null || known.labelled().count() >= video.frames()) {
+            return all.labelledFrames(single.orElse(video));
+        }
+        BitSet frames = new BitSet();
+        known.labelled().frames().forEach(frames::set);
+        // A person may have labelled others.
+        tracks(video, track -> track.masks().forEach(mask -> frames.set(mask.frame())));
+        return frames.stream().filter(frame -> frame < video.frames()).toArray();
     }
 
     @Override

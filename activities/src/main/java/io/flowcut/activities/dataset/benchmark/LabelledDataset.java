@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Videos with masks of their objects, whatever they are stored as. Masks are read a video at a time. Whatever is
@@ -43,6 +44,11 @@ public interface LabelledDataset {
 
     /** Names of a video's frames with their endings, relative to the folder of all videos. */
     List<String> frameNames(LabelledVideo video);
+
+    /** The frames that have labels, ascending. An export of images leaves the others out: they would pass for frames without objects. */
+    default int[] labelledFrames(LabelledVideo video) {
+        return IntStream.range(0, video.frames()).toArray();
+    }
 
     /** The picture of a frame; empty where the dataset is without. */
     Optional<Path> picture(LabelledVideo video, int frame);

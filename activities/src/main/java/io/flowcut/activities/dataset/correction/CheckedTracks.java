@@ -14,7 +14,7 @@ import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.video.Repeats;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
@@ -211,7 +211,7 @@ public final class CheckedTracks {
         List<Track> tracks = corrections.apply(VideoTracks.read(store, video).tracks());
         try (JsonLines segments = new JsonLines(store)) {
             VideoTracks all = new VideoTracks(id, info.frames(), info.width(), info.height(), tracks);
-            int masks = SegmentBuilder.build(all, Repeats.of(info, store), video.shots(), matching, segments::write);
+            int masks = SegmentBuilder.build(all, View.of(info, store), video.shots(), matching, segments::write);
             int count = segments.count();
             return new VideoResult(
                     info,

@@ -4,6 +4,7 @@ import io.flowcut.activities.dataset.LabelFiles;
 import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.dataset.LabelRun.SourceVideo;
 import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.dataset.RunFootage;
 import io.flowcut.activities.dataset.benchmark.DatasetOpener;
 import io.flowcut.activities.dataset.benchmark.FrameFiles;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
@@ -14,7 +15,10 @@ import io.flowcut.activities.video.EarlierReading;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.VideoProber;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Footage;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.awt.Graphics2D;
@@ -37,19 +41,21 @@ import javax.imageio.stream.MemoryCacheImageOutputStream;
 /** The frames of a dataset: pictures beside its labels or, of what {@code flowcut label} wrote, the videos that were labelled. */
 public final class DatasetPictures {
     /** Frames a second of a video that is a folder of pictures. */
-    static final double PER_SECOND = 25;
+    static final double PER_SECOND = VideoIndex.USUAL_RATE;
 
     private static final float QUALITY = 0.93f;
 
     private final LabelledDataset dataset;
     private final Storage storage;
     private final Map<String, SourceVideo> sources = new HashMap<>();
+    private final Map<String, Footage> footage = new HashMap<>();
 
     /** @param folder where the dataset lies */
     public DatasetPictures(LabelledDataset dataset, Path folder, Storage storage) {
         this.dataset = dataset;
         this.storage = storage;
         if (DatasetOpener.isLabels(folder)) {
+            footage.putAll(RunFootage.read(folder));
             String uri = Location.of(folder).uri();
             LabelRun.read(LabelFiles.of(storage.files()), uri)
                     .videos()
@@ -62,6 +68,11 @@ public final class DatasetPictures {
 
         default double perSecond() {
             return PER_SECOND;
+        }
+
+        /** Width over height of a pixel. */
+        default double pixelAspect() {
+            return 1;
         }
 
         @Override
@@ -94,6 +105,11 @@ public final class DatasetPictures {
             }
 
             @Override
+            public double pixelAspect() {
+                return VideoIndex.pixelAspect(info, storage.artifacts());
+            }
+
+            @Override
             public void close() {
                 frames.close();
             }
@@ -102,19 +118,32 @@ public final class DatasetPictures {
 
     /** The video as it was read when it was labelled. */
     private VideoInfo labelled(SourceVideo source) {
-        VideoInfo now =
-                new VideoProber(storage).probe(new VideoSource(source.videoId(), source.uri(), Optional.empty()));
+        VideoInfo now = new VideoProber(storage)
+                .probe(new VideoSource(source.videoId(), source.uri(), Optional.empty()).with(settings(source)));
         return EarlierReading.of(now, source.digest(), source.width(), source.height(), storage.artifacts())
                 .orElseThrow(() -> FlowCutException.badInput(
                         source.uri(), "not the video that was labelled: its content changed since"));
     }
 
-    /** Writes all frames under their names, as JPEG or PNG. */
+    /** Settings under which the probe decodes no more than the range that was labelled, and colours are the same. */
+    private FootageConfig settings(SourceVideo source) {
+        Footage known = footage.get(source.videoId());
+        if (known == null) {
+            return FootageConfig.DEFAULT;
+        }
+        FootageConfig settings = known.toneMapped() || known.hdr().equals(Footage.SDR)
+                ? FootageConfig.DEFAULT
+                : FootageConfig.DEFAULT.withoutToneMap();
+        LabelledFrames labelled = known.labelled();
+        return labelled.count() == source.frames() ? settings : settings.between(labelled.first(), labelled.end());
+    }
+
+    /** Writes the labelled frames under their names, as JPEG or PNG. */
     public void write(OutputFolder output, String folder) {
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
             try (Frames frames = open(video)) {
-                for (int frame = 0; frame < video.frames(); frame++) {
+                for (int frame : dataset.labelledFrames(video)) {
                     BufferedImage picture = frames.read(frame);
                     boolean png = names.get(frame).toLowerCase(Locale.ROOT).endsWith(".png");
                     output.write(folder + names.get(frame), png ? png(picture) : jpeg(picture));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * DAVIS palette PNGs, {@code VIDEO/FRAME.png} for every frame. Objects get the labels 1, 2 and so on by falling score
+ * DAVIS palette PNGs, {@code VIDEO/FRAME.png} for every labelled frame. Objects get the labels 1, 2 and so on by falling score
  * (of equal ones in the order of the dataset); masks overlap as {@link LayeredMasks} has it. A {@code /} in the name of
  * a video becomes {@code _}.
  */
@@ -64,7 +64,7 @@ public final class DavisExport {
             masks.add(i + 1, tracks.get(i).masks());
         }
         List<String> names = names(dataset, video);
-        for (int frame = 0; frame < video.frames(); frame++) {
+        for (int frame : dataset.labelledFrames(video)) {
             byte[] picture = png.encode(masks.paint(frame));
             output.write(folder(video) + "/" + names.get(frame) + ".png", picture);
         }

@@ -111,10 +111,12 @@ public final class JsonExport {
         json.writeArrayFieldStart("images");
         long images = 0;
         for (LabelledVideo video : dataset.videos()) {
-            int frame = 0;
-            for (String name : dataset.frameNames(video)) {
-                json.writePOJO(new Image(++images, name, video.width(), video.height(), video.index() + 1, frame++));
+            List<String> names = dataset.frameNames(video);
+            for (int frame : dataset.labelledFrames(video)) {
+                json.writePOJO(new Image(
+                        images + frame + 1, names.get(frame), video.width(), video.height(), video.index() + 1, frame));
             }
+            images += video.frames();
         }
         json.writeEndArray();
         json.writeArrayFieldStart("annotations");

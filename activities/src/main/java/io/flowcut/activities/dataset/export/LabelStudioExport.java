@@ -23,6 +23,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -106,13 +107,17 @@ public final class LabelStudioExport {
         ArrayNode result = NODES.arrayNode();
         List<LabelledTrack> tracks = new ArrayList<>();
         dataset.tracks(video, tracks::add);
+        // The copy of the video has the labelled frames alone.
+        int[] labelled = dataset.labelledFrames(video);
         for (LabelledTrack track : tracks) {
             ObjectNode value = region(result.addObject(), track, "videorectangle", "box", "video")
                     .putObject("value");
-            value.put("framesCount", video.frames()).put("duration", video.frames() / DatasetPictures.PER_SECOND);
+            value.put("framesCount", labelled.length).put("duration", labelled.length / DatasetPictures.PER_SECOND);
             value.putArray("labels").add(classes.get(track.category()));
             ArrayNode sequence = value.putArray("sequence");
-            List<TrackMask> masks = track.masks();
+            List<TrackMask> masks = track.masks().stream()
+                    .map(mask -> new TrackMask(Arrays.binarySearch(labelled, mask.frame()), mask.mask(), mask.score()))
+                    .toList();
             for (int i = 0; i < masks.size(); i++) {
                 boolean last = i == masks.size() - 1
                         || masks.get(i + 1).frame() > masks.get(i).frame() + 1;
@@ -145,8 +150,9 @@ public final class LabelStudioExport {
         try (WorkFolder work = new WorkFolder()) {
             Path mp4 = work.path().resolve("video.mp4");
             try (DatasetPictures.Frames frames = pictures.open(video);
-                    Mp4Writer writer = new Mp4Writer(mp4, video.width(), video.height(), DatasetPictures.PER_SECOND)) {
-                for (int frame = 0; frame < video.frames(); frame++) {
+                    Mp4Writer writer = new Mp4Writer(
+                            mp4, video.width(), video.height(), DatasetPictures.PER_SECOND, frames.pixelAspect())) {
+                for (int frame : dataset.labelledFrames(video)) {
                     BufferedImage picture = frames.read(frame);
                     writer.add(picture);
                     String file = DatasetPictures.stem(names.get(frame)) + ".jpg";

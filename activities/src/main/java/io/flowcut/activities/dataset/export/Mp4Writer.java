@@ -21,7 +21,7 @@ final class Mp4Writer implements AutoCloseable {
     private final FFmpegFrameRecorder recorder;
     private final BufferedImage picture;
 
-    Mp4Writer(Path file, int width, int height, double framesPerSecond) {
+    Mp4Writer(Path file, int width, int height, double framesPerSecond, double pixelAspect) {
         NativeLibraries.loadVideo();
         avutil.av_log_set_level(avutil.AV_LOG_QUIET);
         this.file = file;
@@ -31,6 +31,7 @@ final class Mp4Writer implements AutoCloseable {
         recorder.setVideoCodec(avcodec.AV_CODEC_ID_H264);
         recorder.setPixelFormat(avutil.AV_PIX_FMT_YUV420P);
         recorder.setFrameRate(framesPerSecond);
+        recorder.setAspectRatio(pixelAspect);
         recorder.setVideoBitrate((int) Math.min(50e6, BITS_PER_PIXEL * width * height * framesPerSecond));
         recorder.setOption("movflags", "+faststart");
         try {

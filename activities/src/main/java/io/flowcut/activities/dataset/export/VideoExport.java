@@ -24,9 +24,13 @@ public final class VideoExport {
         List<List<SeenObject>> seen = SeenObject.byFrame(dataset, video);
         try (WorkFolder work = new WorkFolder()) {
             Path mp4 = work.path().resolve("video.mp4");
+            int[] labelled = dataset.labelledFrames(video);
+            double share =
+                    labelled.length < 2 ? 1 : (labelled.length - 1.0) / (labelled[labelled.length - 1] - labelled[0]);
             try (DatasetPictures.Frames frames = pictures.open(video);
-                    Mp4Writer writer = new Mp4Writer(mp4, video.width(), video.height(), frames.perSecond())) {
-                for (int frame = 0; frame < video.frames(); frame++) {
+                    Mp4Writer writer = new Mp4Writer(
+                            mp4, video.width(), video.height(), share * frames.perSecond(), frames.pixelAspect())) {
+                for (int frame : labelled) {
                     writer.add(paint(frames.read(frame), seen.get(frame)));
                 }
             }

@@ -98,7 +98,7 @@ public final class YoloExport {
         List<List<SeenObject>> seen = SeenObject.byFrame(dataset, video);
         List<String> names = dataset.frameNames(video);
         try (DatasetPictures.Frames frames = pictures.open(video)) {
-            for (int frame = 0; frame < video.frames(); frame++) {
+            for (int frame : dataset.labelledFrames(video)) {
                 String name = SafeNames.require(
                         video.name().replace('/', '_') + "_" + DatasetPictures.stem(names.get(frame)), video.name());
                 if (!written.add(name)) {

@@ -18,7 +18,7 @@ import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide;
 import io.flowcut.activities.training.input.LabelledVideos;
-import io.flowcut.activities.video.Repeats;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.PredictionConfig;
@@ -114,14 +114,14 @@ public final class LabelSelector {
             sure.add(segment);
         }
         VideoInfo info = videos.info(video);
-        Repeats repeats = Repeats.of(info, store);
-        VideoTracks predicted =
-                new VideoPredictor(model, videos::open, prediction).process(info.withoutRepeats(), alive);
+        View view = View.of(info, store);
+        VideoTracks predicted = new VideoPredictor(model, videos::open, prediction).process(info.view(), alive);
         List<Track> kept = sure.tracks();
         int unsure = 0;
         int disagreeing = 0;
-        for (Track found : predicted.tracks()) {
-            Track track = found.repeated(repeats);
+        for (Track track : predicted.tracks().stream()
+                .flatMap(found -> found.inWhole(view).stream())
+                .toList()) {
             if (sure.has(track)) {
                 continue;
             }
@@ -135,7 +135,7 @@ public final class LabelSelector {
         }
         VideoTracks selected = new VideoTracks(video.name(), video.frames(), video.width(), video.height(), kept);
         try (JsonLines writer = new JsonLines(store)) {
-            SegmentBuilder.build(selected, repeats, List.of(0), MatchingConfig.DEFAULT, writer::write);
+            SegmentBuilder.build(selected, view, List.of(0), MatchingConfig.DEFAULT, writer::write);
             int count = writer.count();
             Selection selection = new Selection(writer.commit(), count, kept.size(), unsure, disagreeing);
             keep(key, selection);

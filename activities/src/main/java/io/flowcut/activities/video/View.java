@@ -1,0 +1,156 @@
+package io.flowcut.activities.video;
+
+import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.FrameMasks;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Footage.Overlay;
+import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The frames and pixels of a video that are worked on, and the way back from them to the original. A frame of the view stands for
+ * a span of frames, which all get its masks: itself, its repeats, and its neighbours in slow motion. Not thread-safe.
+ */
+public final class View {
+    private final int[] places;
+    private final Layout layout;
+    private List<Area> covered = List.of();
+    private Optional<Rle> hidden;
+
+    /**
+     * How a view lies in its video.
+     *
+     * @param starts the first frame of each span, ascending
+     * @param width of the whole frame, as the height
+     * @param region what is cropped from it
+     * @param ignored the pixels of the region that the user left out; null where there are none
+     */
+    record Layout(
+            int[] starts,
+            LabelledFrames labelled,
+            int width,
+            int height,
+            Area region,
+            @Nullable Rle ignored,
+            List<Overlay> overlays) {
+
+        /** All frames and pixels, in spans that begin at these frames. */
+        static Layout whole(int[] starts, int frames, int width, int height) {
+            return new Layout(
+                    starts, LabelledFrames.all(frames), width, height, new Area(0, 0, width, height), null, List.of());
+        }
+
+        boolean hasAllPixels() {
+            return region.pixels() == (long) width * height && ignored == null && overlays.isEmpty();
+        }
+    }
+
+    View(int[] places, Layout layout) {
+        this.places = places;
+        this.layout = layout;
+        hidden = Optional.ofNullable(layout.ignored());
+    }
+
+    /** @param video the whole video */
+    public static View of(VideoInfo video, ArtifactStore store) {
+        if (video.distinct().isEmpty()) {
+            int[] all = IntStream.range(0, video.frames()).toArray();
+            return new View(all, Layout.whole(all, all.length, video.width(), video.height()));
+        }
+        return VideoIndex.readJson(store, video.distinct().get().index(), VideoIndex.Distinct.class)
+                .view(video);
+    }
+
+    Layout layout() {
+        return layout;
+    }
+
+    public int frames() {
+        return places.length;
+    }
+
+    /** The index in the whole video of a frame of the view. */
+    public int place(int frame) {
+        return places[frame];
+    }
+
+    /** The first frame of its span. */
+    public int start(int frame) {
+        return layout.starts()[frame];
+    }
+
+    /** The labelled frames of its span. */
+    public IntStream span(int frame) {
+        LabelledFrames labelled = layout.labelled();
+        int end = frame + 1 < places.length ? start(frame + 1) : labelled.end();
+        return IntStream.range(labelled.before(start(frame)), labelled.before(end))
+                .map(labelled::frame);
+    }
+
+    /** The pixels of a frame of the view that are neither ground nor object; the same object for as long as they are the same. */
+    Optional<Rle> hidden(int frame) {
+        Area region = layout.region();
+        List<Area> now = layout.overlays().stream()
+                .filter(overlay -> overlay.first() <= places[frame] && places[frame] < overlay.end())
+                .map(overlay -> overlay.area().within(region).moved(-region.x(), -region.y()))
+                .toList();
+        if (!now.equals(covered)) {
+            covered = now;
+            Rle ignored = layout.ignored();
+            BinaryMask mask = ignored == null ? BinaryMask.empty(region.width(), region.height()) : ignored.decode();
+            now.forEach(area -> paint(area, mask, 1));
+            hidden = Optional.of(Rle.encode(mask)).filter(some -> some.area() > 0);
+        }
+        return hidden;
+    }
+
+    /** Sets the pixels of a mask that lie in an area. */
+    static void paint(Area area, BinaryMask mask, int value) {
+        Area inside = area.within(new Area(0, 0, mask.width(), mask.height()));
+        for (int y = inside.y(); y < inside.bottom() && inside.width() > 0; y++) {
+            Arrays.fill(mask.pixels(), y * mask.width() + inside.x(), y * mask.width() + inside.right(), (byte) value);
+        }
+    }
+
+    /** The masks of a frame of the view, without those that lie mostly on hidden pixels. */
+    public FrameMasks visible(FrameMasks frame) {
+        return hidden(frame.frame())
+                .map(pixels -> new FrameMasks(
+                        frame.frame(),
+                        frame.width(),
+                        frame.height(),
+                        frame.masks().stream()
+                                .filter(one -> 2 * Rle.intersection(one.mask(), pixels)
+                                        < one.mask().area())
+                                .toList()))
+                .orElse(frame);
+    }
+
+    /** The pixels of a labelled frame of the whole video that were looked at; empty where these are all. */
+    public Optional<Rle> lookedAt(int wholeFrame) {
+        if (layout.hasAllPixels()) {
+            return Optional.empty();
+        }
+        int at = Arrays.binarySearch(layout.starts(), wholeFrame);
+        Area region = layout.region();
+        Rle all = Rle.ofCounts(region.width(), region.height(), new int[] {0, (int) region.pixels()});
+        return Optional.of(inWhole(all, at >= 0 ? at : -at - 2));
+    }
+
+    /** A mask in a frame of the view as one in the whole frame. It has no hidden pixels. */
+    public Rle inWhole(Rle mask, int frame) {
+        return layout.hasAllPixels()
+                ? mask
+                : hidden(frame)
+                        .map(mask::without)
+                        .orElse(mask)
+                        .placed(layout.region().x(), layout.region().y(), layout.width(), layout.height());
+    }
+}

@@ -1,0 +1,67 @@
+package io.flowcut.activities.video;
+
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.workflows.video.Area;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The frames of a {@link View}: cropped, and with what is hidden painted over. */
+final class ViewFrames implements FrameSource {
+    private final FrameSource whole;
+    private final View view;
+    private final FrameSize size;
+    private @Nullable Inpainting inpainting;
+
+    /**
+     * @param open opens the whole video with frames whose longer side is at most a given one; that is closed with this
+     * @param longest a region with a longer side is reduced to that
+     */
+    ViewFrames(IntFunction<FrameSource> open, View view, int longest) {
+        this.view = view;
+        View.Layout layout = view.layout();
+        size = new FrameSize(layout.region().width(), layout.region().height()).within(longest);
+        double scale = (double) longest
+                / Math.max(layout.region().width(), layout.region().height());
+        whole = open.apply((int) Math.round(Math.min(1, scale) * Math.max(layout.width(), layout.height())));
+    }
+
+    @Override
+    public RgbImage read(int index) {
+        RgbImage image = cropped(whole.read(view.place(index)));
+        Optional<Rle> hidden = view.hidden(index);
+        if (hidden.isEmpty()) {
+            return image;
+        }
+        if (inpainting == null || !inpainting.hides(hidden.get())) {
+            inpainting = new Inpainting(hidden.get(), size);
+        }
+        return inpainting.process(image);
+    }
+
+    private RgbImage cropped(RgbImage frame) {
+        if (frame.width() == size.width() && frame.height() == size.height()) {
+            return frame;
+        }
+        View.Layout layout = view.layout();
+        Area area = layout.region()
+                .scaled((double) frame.width() / layout.width(), (double) frame.height() / layout.height());
+        byte[] pixels = new Box(area.x(), area.y(), area.width(), area.height()).cut(frame.pixels(), frame.width(), 3);
+        RgbImage part = new RgbImage(area.width(), area.height(), pixels);
+        // The crop of a reduced frame may be a pixel off.
+        return area.width() == size.width() && area.height() == size.height()
+                ? part
+                : new RgbImage(size.width(), size.height(), PlaneFilter.pixels(part, size.width(), size.height()));
+    }
+
+    @Override
+    public String name(int index) {
+        return whole.name(view.place(index));
+    }
+
+    @Override
+    public void close() {
+        whole.close();
+    }
+}

@@ -1,0 +1,169 @@
+package io.flowcut.activities.video.survey;
+
+import io.flowcut.workflows.video.Area;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the bars around the image of a letterboxed or pillarboxed video. Darkness alone makes no bar, or night scenes would be
+ * cropped: a bar stays the same through the whole video, and ends in a straight edge behind which the image begins. Bars that
+ * are not plain black, but coloured, captioned or filled with a blurred copy of the image, have to come in equal pairs.
+ */
+public final class Bars {
+    /** Levels by which noise and compression change a bar, and the level of the lightest black. */
+    private static final int NOISE = 8;
+
+    private static final int BLACK = 32;
+
+    /** Lines between a bar and the image, in which compression mixes the two. */
+    private static final int BLUR = 8;
+
+    /** Shares of a side: the thinnest bar that is worth a crop, and the least that is left. */
+    private static final double THINNEST = 0.03;
+
+    private static final double LEAST_IMAGE = 0.2;
+
+    /** Shares of blank pixels in a plain bar and in one with a caption, and of lit pixels in the first line of the image. */
+    private static final double PLAIN = 0.98;
+
+    private static final double CAPTIONED = 0.8;
+    private static final double LIT = 0.4;
+
+    /** How much more detail an image has than the blurred copy beside it. */
+    private static final double SHARPER = 4;
+
+    private static final int DETAIL_EVERY = 8;
+
+    private final int width;
+    private final int height;
+
+    /** For each pixel the frames in which it differs from the darkest corner. */
+    private final int[] differs;
+
+    /** Sums of the second derivative along each row and each column. */
+    private final double[] rowDetail;
+
+    private final double[] columnDetail;
+    private int frames;
+    private boolean black = true;
+
+    public Bars(int width, int height) {
+        this.width = width;
+        this.height = height;
+        differs = new int[width * height];
+        rowDetail = new double[height];
+        columnDetail = new double[width];
+    }
+
+    /** Takes the next frame. */
+    public void add(Grey frame) {
+        int bar = Math.min(
+                Math.min(frame.at(0, 0), frame.at(width, 0)), Math.min(frame.at(0, height), frame.at(width, height)));
+        black &= bar <= BLACK;
+        byte[] levels = frame.levels();
+        for (int i = 0; i < differs.length; i++) {
+            differs[i] += (NOISE - Math.abs((levels[i] & 0xff) - bar)) >>> 31;
+        }
+        if (frames++ % DETAIL_EVERY == 0) {
+            for (int y = 0; y < height; y++) {
+                for (int x = 0; x < width; x++) {
+                    int twice = 2 * frame.at(x, y);
+                    rowDetail[y] += Math.abs(frame.at(x - 1, y) + frame.at(x + 1, y) - twice);
+                    columnDetail[x] += Math.abs(frame.at(x, y - 1) + frame.at(x, y + 1) - twice);
+                }
+            }
+        }
+    }
+
+    /** The image between the bars; empty where there are none. */
+    public Optional<Area> finish() {
+        Area all = new Area(0, 0, width, height);
+        // With bars on all sides, the edge of one pair may be long enough only when the other pair is gone.
+        Area image = crop(crop(crop(all, true), false), true);
+        if (image.equals(all)) {
+            int top = blurred(rowDetail);
+            int left = top > 0 ? 0 : blurred(columnDetail);
+            image = Area.between(left, top, width - left, height - top);
+        }
+        return Optional.of(image).filter(found -> !found.equals(all));
+    }
+
+    /** An area without the bars above and below it, or to its left and right. */
+    private Area crop(Area area, boolean rows) {
+        int lines = rows ? area.height() : area.width();
+        int length = rows ? area.width() : area.height();
+        double[] blank = new double[lines];
+        double[] lit = new double[lines];
+        for (int y = 0; y < area.height(); y++) {
+            for (int x = 0; x < area.width(); x++) {
+                int count = differs[(area.y() + y) * width + area.x() + x];
+                blank[rows ? y : x] += count == 0 ? 1.0 / length : 0;
+                lit[rows ? y : x] += 4L * count >= frames ? 1.0 / length : 0;
+            }
+        }
+        double[] blankBack = reversed(blank);
+        int first = edge(blank, lit);
+        int last = edge(blankBack, reversed(lit));
+        if (Math.abs(first - last) > Math.max(2, lines / 100)) {
+            first = black && mean(blank, 0, first) >= PLAIN ? first : 0;
+            last = black && mean(blankBack, 0, last) >= PLAIN ? last : 0;
+            // Where the image is dark along one bar, the other one tells its edge.
+            first = first == 0 && mean(blank, 0, last) >= PLAIN ? last : first;
+            last = last == 0 && mean(blankBack, 0, first) >= PLAIN ? first : last;
+        }
+        if (first + last < THINNEST * lines || lines - first - last < LEAST_IMAGE * lines) {
+            return area;
+        }
+        return rows
+                ? new Area(area.x(), area.y() + first, length, lines - first - last)
+                : new Area(area.x() + first, area.y(), lines - first - last, length);
+    }
+
+    /** The lines of the bar that these lines begin with. The innermost edge counts: those before it belong to a caption. */
+    private static int edge(double[] blank, double[] lit) {
+        int edge = 0;
+        int lastBlank = -BLUR - 1;
+        for (int line = 0; line < blank.length * (1 - LEAST_IMAGE); line++) {
+            if (blank[line] >= PLAIN) {
+                lastBlank = line;
+            } else if (line - lastBlank <= BLUR
+                    && edge <= lastBlank
+                    && lit[line] >= Math.max(LIT, lit[line + 1] * 0.9)
+                    && lit[Math.max(0, line - 3)] < lit[line] / 2
+                    && mean(blank, 0, line) >= CAPTIONED) {
+                edge = line;
+            }
+        }
+        return edge;
+    }
+
+    /** The lines of each of two bars that have hardly any detail, and behind which it begins at once. */
+    private static int blurred(double[] detail) {
+        double[] back = reversed(detail);
+        int edge = 0;
+        double best = SHARPER;
+        for (int line = Math.max(BLUR, detail.length / 10); line < detail.length * (1 - LEAST_IMAGE) / 2; line++) {
+            double step = Math.min(step(detail, line), step(back, line));
+            if (step > best) {
+                best = step;
+                edge = line;
+            }
+        }
+        return edge;
+    }
+
+    private static double step(double[] detail, int line) {
+        double outside = Math.max(mean(detail, 0, line), mean(detail, line - 2, line));
+        return mean(detail, line, line + 2) / (outside + 0.01 * mean(detail, 0, detail.length));
+    }
+
+    private static double mean(double[] values, int first, int end) {
+        return IntStream.range(first, end).mapToDouble(i -> values[i]).average().orElse(0);
+    }
+
+    private static double[] reversed(double[] values) {
+        return IntStream.range(0, values.length)
+                .mapToDouble(i -> values[values.length - 1 - i])
+                .toArray();
+    }
+}

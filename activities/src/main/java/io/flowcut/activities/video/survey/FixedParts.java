@@ -1,0 +1,292 @@
+package io.flowcut.activities.video.survey;
+
+import io.flowcut.workflows.video.Area;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+import org.bytedeco.javacpp.FloatPointer;
+import org.bytedeco.javacpp.IntPointer;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
+import org.bytedeco.opencv.opencv_video.DISOpticalFlow;
+
+/**
+ * What stays in its place through a window of frames, to the pixel: lettering, by its edges, which translucent logos keep too, and
+ * plain panels. An object that the camera follows does not stand so still.
+ */
+final class FixedParts {
+    /** Levels across an edge, and by which compression changes a plain pixel. */
+    private static final int EDGE = 30;
+
+    private static final int NOISE = 12;
+
+    /** Pixels to each side over which the edges of letters are joined into lines. */
+    private static final int JOINED_ACROSS = 4;
+
+    private static final int JOINED_DOWN = 2;
+
+    /** Lettering has edges in both directions; a horizon stays in place in any pan. */
+    private static final int FEWEST_EDGES = 20;
+
+    private static final double LEAST_DIRECTION = 0.1;
+
+    /** Shares of edge pixels in what may be lettering, and in what surely is. */
+    private static final double SPARSE = 0.1;
+
+    private static final double DENSE = 0.25;
+
+    /** The shortest side of a panel in pixels, and the share of its rim that has to be straight. */
+    private static final int SMALLEST_PANEL = 10;
+
+    private static final double STRAIGHT = 0.8;
+
+    /** Size of the frames in which the scene is followed, and the pixels that it has to move there. */
+    private static final int FLOW_SIDE = 216;
+
+    private static final double MOVED = 2.5;
+
+    /** Blocks along each side of the frame, and the share of moving texture from which a block counts. */
+    private static final int BLOCKS = 6;
+
+    private static final double TEXTURED = 0.03;
+
+    private final List<Grey> frames;
+    private final int width;
+    private final int height;
+    private final boolean[] across;
+    private final boolean[] down;
+    private final boolean[] constant;
+
+    /** @param sure whether one window is evidence enough */
+    record Part(Area area, boolean sure) {}
+
+    FixedParts(List<Grey> frames) {
+        this.frames = frames;
+        width = frames.get(0).width();
+        height = frames.get(0).height();
+        across = fixedEdges(1);
+        down = fixedEdges(width);
+        constant = new boolean[width * height];
+        Arrays.fill(constant, true);
+        byte[] first = frames.get(0).levels();
+        for (Grey frame : frames) {
+            for (int i = 0; i < constant.length; i++) {
+                constant[i] &= Math.abs((frame.levels()[i] & 0xff) - (first[i] & 0xff)) <= NOISE;
+            }
+        }
+    }
+
+    /** The pixels at which the gradient is strong in all frames, and never doubles. */
+    private boolean[] fixedEdges(int step) {
+        boolean[] fixed = new boolean[width * height];
+        for (int i = step; i < fixed.length - step; i++) {
+            int sign = Integer.signum(gradient(frames.get(0), i, step));
+            int least = Integer.MAX_VALUE;
+            int most = 0;
+            for (int t = 0; t < frames.size() && least > EDGE; t++) {
+                int gradient = sign * gradient(frames.get(t), i, step);
+                least = Math.min(least, gradient);
+                most = Math.max(most, gradient);
+            }
+            fixed[i] = least > EDGE && most < 2 * least && i % width > 0 && i % width < width - 1;
+        }
+        return fixed;
+    }
+
+    private static int gradient(Grey frame, int pixel, int step) {
+        return (frame.levels()[pixel + step] & 0xff) - (frame.levels()[pixel - step] & 0xff);
+    }
+
+    List<Part> parts() {
+        List<Part> parts = lettering();
+        List<Part> lettering = List.copyOf(parts);
+        // Compression roughens the rim of one panel, and another is hardly darker than the scene beside it.
+        for (Area panel : Stream.concat(panels(2 * NOISE).stream(), panels(NOISE / 2).stream())
+                .toList()) {
+            parts.add(new Part(
+                    panel,
+                    lettering.stream()
+                            .anyMatch(text -> text.sure()
+                                    && 2 * text.area().within(panel).pixels()
+                                            > text.area().pixels())));
+        }
+        return parts;
+    }
+
+    private List<Part> lettering() {
+        byte[] joined = new byte[width * height];
+        for (int i = 0; i < joined.length; i++) {
+            if (across[i] || down[i]) {
+                Area near = new Area(
+                                i % width - JOINED_ACROSS,
+                                i / width - JOINED_DOWN,
+                                2 * JOINED_ACROSS + 1,
+                                2 * JOINED_DOWN + 1)
+                        .within(new Area(0, 0, width, height));
+                for (int y = near.y(); y < near.bottom(); y++) {
+                    Arrays.fill(joined, y * width + near.x(), y * width + near.right(), (byte) 1);
+                }
+            }
+        }
+        List<Part> parts = new ArrayList<>();
+        for (Area area : components(joined, new int[joined.length])) {
+            int edges = count(area, i -> across[i] || down[i]);
+            int rarer = Math.min(count(area, i -> across[i]), count(area, i -> down[i]));
+            if (area.height() <= height / 3
+                    && rarer >= Math.max(FEWEST_EDGES, LEAST_DIRECTION * edges)
+                    && edges > SPARSE * area.pixels()) {
+                parts.add(new Part(withLastDigits(area), edges > DENSE * area.pixels()));
+            }
+        }
+        return parts;
+    }
+
+    /** The last digits of a clock change, but there are digits in every frame. */
+    private Area withLastDigits(Area line) {
+        double lettering = leastContrast(line);
+        Area longer = line;
+        while (longer.right() < width && longer.width() < line.width() + 2 * line.height()) {
+            Area next = Area.between(
+                    longer.right(), line.y(), Math.min(width, longer.right() + line.height() / 2 + 1), line.bottom());
+            if (leastContrast(next) < lettering / 2) {
+                break;
+            }
+            longer = longer.with(next);
+        }
+        return longer;
+    }
+
+    /** The share of strong edges in the frame that has the fewest. */
+    private double leastContrast(Area area) {
+        return frames.stream()
+                        .mapToInt(frame -> count(
+                                area,
+                                i -> Math.abs(frame.at(i % width + 1, i / width) - frame.at(i % width - 1, i / width))
+                                        > 2 * EDGE))
+                        .min()
+                        .orElseThrow()
+                / (double) area.pixels();
+    }
+
+    /** @param roughness the steepest gradient within a panel */
+    private List<Area> panels(int roughness) {
+        Grey first = frames.get(0);
+        byte[] plain = new byte[width * height];
+        for (int i = width; i < plain.length - width; i++) {
+            plain[i] = (byte)
+                    (constant[i] && Math.abs(gradient(first, i, 1)) + Math.abs(gradient(first, i, width)) <= roughness
+                            ? 1
+                            : 0);
+        }
+        int[] labels = new int[plain.length];
+        List<Area> found = components(plain, labels);
+        List<Area> panels = new ArrayList<>();
+        for (int k = 0; k < found.size(); k++) {
+            Area area = found.get(k);
+            int label = k + 1;
+            if (Math.min(area.width(), area.height()) >= SMALLEST_PANEL && area.height() <= height / 3) {
+                Area outer = grown(area, -1);
+                Area inner = grown(area, -2);
+                int rim = count(outer, i -> labels[i] == label) - count(inner, i -> labels[i] == label);
+                if (rim >= STRAIGHT * (outer.pixels() - inner.pixels())) {
+                    panels.add(grown(area, 3));
+                }
+            }
+        }
+        return panels;
+    }
+
+    private Area grown(Area area, int by) {
+        return Area.between(area.x() - by, area.y() - by, area.right() + by, area.bottom() + by)
+                .within(new Area(0, 0, width, height));
+    }
+
+    private int count(Area area, IntPredicate counted) {
+        int count = 0;
+        for (int y = area.y(); y < area.bottom(); y++) {
+            for (int i = y * width + area.x(); i < y * width + area.right(); i++) {
+                count += counted.test(i) ? 1 : 0;
+            }
+        }
+        return count;
+    }
+
+    /** The boxes of the connected regions of a mask; {@code labels} gets their numbers, from 1. */
+    private List<Area> components(byte[] mask, int[] labels) {
+        try (Mat inside = new Grey(width, height, mask).mat();
+                Mat numbered = new Mat();
+                Mat statistics = new Mat();
+                Mat centres = new Mat()) {
+            int count = opencv_imgproc.connectedComponentsWithStats(
+                    inside, numbered, statistics, centres, 4, opencv_core.CV_32S);
+            int[] boxes = new int[count * statistics.cols()];
+            new IntPointer(statistics.data()).get(boxes);
+            new IntPointer(numbered.data()).get(labels);
+            List<Area> areas = new ArrayList<>();
+            for (int at = statistics.cols(); at < boxes.length; at += statistics.cols()) {
+                areas.add(new Area(boxes[at], boxes[at + 1], boxes[at + 2], boxes[at + 3]));
+            }
+            return areas;
+        }
+    }
+
+    /**
+     * Whether two thirds of the texture beside these parts move, spread over most of the frame. Before a fixed camera the whole scene
+     * stays in its place, and on plain ground a passing car may have most of the texture.
+     */
+    boolean sceneMoves(List<Part> parts) {
+        double scale = (double) FLOW_SIDE / Math.max(width, height);
+        // OpenCV's pyramid needs some pixels each way.
+        int columns = (int) Math.max(32, width * scale);
+        int rows = (int) Math.max(32, height * scale);
+        float[] way = new float[2 * columns * rows];
+        float[] step = new float[way.length];
+        int last = frames.size() - 1;
+        // The result depends on the number of OpenCV's threads.
+        opencv_core.setNumThreads(1);
+        try (DISOpticalFlow estimator = DISOpticalFlow.create(DISOpticalFlow.PRESET_FAST)) {
+            estimator.setFinestScale(1);
+            for (int third = 0; third < 3; third++) {
+                try (Mat from = frames.get(third * last / 3)
+                                .resized(columns, rows)
+                                .mat();
+                        Mat to = frames.get((third + 1) * last / 3)
+                                .resized(columns, rows)
+                                .mat();
+                        Mat flow = new Mat()) {
+                    estimator.calc(from, to, flow);
+                    new FloatPointer(flow.data()).get(step);
+                }
+                for (int i = 0; i < way.length; i++) {
+                    way[i] += step[i];
+                }
+            }
+        }
+        Grey first = frames.get(0).resized(columns, rows);
+        int textured = 0;
+        int[] moving = new int[BLOCKS * BLOCKS];
+        for (int y = 0; y < rows; y++) {
+            for (int x = 0; x < columns; x++) {
+                Area pixel = grown(new Area(x * width / columns, y * height / rows, 1, 1), width / 32);
+                if (Math.abs(first.at(x + 1, y) - first.at(x - 1, y))
+                                        + Math.abs(first.at(x, y + 1) - first.at(x, y - 1))
+                                > NOISE
+                        && parts.stream()
+                                .noneMatch(part ->
+                                        part.sure() && part.area().within(pixel).pixels() > 0)) {
+                    int i = 2 * (y * columns + x);
+                    textured++;
+                    moving[y * BLOCKS / rows * BLOCKS + x * BLOCKS / columns] +=
+                            Math.hypot(way[i], way[i + 1]) > MOVED ? 1 : 0;
+                }
+            }
+        }
+        long spread = Arrays.stream(moving)
+                .filter(count -> count > TEXTURED * columns * rows / moving.length)
+                .count();
+        return 3 * Arrays.stream(moving).sum() > 2 * textured && 2 * spread >= moving.length;
+    }
+}

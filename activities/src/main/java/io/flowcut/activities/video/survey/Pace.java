@@ -1,0 +1,113 @@
+package io.flowcut.activities.video.survey;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how fast things move, and groups the frames of slow motion into spans that one frame can stand for. Optical flow
+ * between such frames drowns in noise; from span to span it is that of ordinary video.
+ *
+ * <p>A shift by {@code u} changes an image by {@code u} times its gradient. So the ratio of the two, in the cell where it is
+ * largest, tells the fastest motion. What cannot be followed at all, such as a cut, counts as fast.
+ */
+public final class Pace {
+    private static final int SIDE = 216;
+    private static final int CELL = 8;
+
+    /** The shift that ends a step, in pixels at that size: 0.7 percent of the frame. */
+    private static final double STEP = 1.5;
+
+    /** A squared gradient that keeps the noise of plain cells from counting as motion. */
+    private static final double NOISE = 12;
+
+    /** At ordinary rates, motion is slow where so many steps in a row take so many frames each. */
+    private static final int SLOW_STEPS = 8;
+
+    private static final int SLOW_FRAMES = 3;
+
+    /** Frames a second from which any step is a span. */
+    private static final double HIGH_RATE = 100;
+
+    /** Motion that is too small to be measured here is still seen so many times a second. */
+    private static final double LEAST_RATE = 6;
+
+    private static final int LONGEST_SPAN = 16;
+
+    /** Spans that are left of a short clip, for tracks need some frames. */
+    private static final int FEWEST_SPANS = 6;
+
+    private final BitSet steps = new BitSet();
+    private @Nullable Grey last;
+    private int frames;
+
+    /** Takes the next frame, and says whether a step begins with it. */
+    public boolean add(Grey frame) {
+        Grey small = frame.within(SIDE);
+        boolean moved = last == null || shift(last, small) > STEP;
+        steps.set(frames++, moved);
+        last = moved ? small : last;
+        return moved;
+    }
+
+    private static double shift(Grey before, Grey after) {
+        double most = 0;
+        for (int top = 0; top < before.height(); top += CELL) {
+            for (int left = 0; left < before.width(); left += CELL) {
+                int change = 0;
+                int gradient = 0;
+                for (int y = top; y < top + CELL; y++) {
+                    for (int x = left; x < left + CELL; x++) {
+                        int difference = after.at(x, y) - before.at(x, y);
+                        int across =
+                                before.at(x + 1, y) + after.at(x + 1, y) - before.at(x - 1, y) - after.at(x - 1, y);
+                        int down = before.at(x, y + 1) + after.at(x, y + 1) - before.at(x, y - 1) - after.at(x, y - 1);
+                        change += difference * difference;
+                        gradient += across * across + down * down;
+                    }
+                }
+                most = Math.max(most, change / (gradient / 16.0 + NOISE * CELL * CELL));
+            }
+        }
+        return Math.sqrt(most);
+    }
+
+    /**
+     * Groups frames into spans; outside slow motion each frame is one.
+     *
+     * @param distinct the frames that do not repeat the one before, ascending from 0
+     * @param rate frames a second
+     * @return where the spans begin, as indices into {@code distinct}, and last its length
+     */
+    public int[] spans(int[] distinct, double rate) {
+        int[] starts = IntStream.rangeClosed(0, distinct.length)
+                .filter(i -> i == 0
+                        || i == distinct.length
+                        || !steps.get(distinct[i - 1] + 1, distinct[i] + 1).isEmpty())
+                .toArray();
+        int count = starts.length - 1;
+        int longest =
+                (int) Math.max(1, Math.min(Math.min(LONGEST_SPAN, rate / LEAST_RATE), distinct.length / FEWEST_SPANS));
+        List<Integer> spans = new ArrayList<>();
+        for (int first = 0; first < count; ) {
+            int end = first;
+            // The end of the video cuts the last step short.
+            while (end < count && (starts[end + 1] - starts[end] >= SLOW_FRAMES || (end == count - 1 && end > first))) {
+                end++;
+            }
+            boolean slow = rate >= HIGH_RATE || end - first >= Math.min(SLOW_STEPS, count);
+            for (end = Math.max(end, first + 1); first < end; first++) {
+                int length = starts[first + 1] - starts[first];
+                int parts = slow ? (length + longest - 1) / longest : length;
+                for (long part = 0; part < parts; part++) {
+                    spans.add(starts[first] + (int) (part * length / parts));
+                }
+            }
+        }
+        return IntStream.concat(spans.stream().mapToInt(start -> start), Arrays.stream(starts, count, count + 1))
+                .toArray();
+    }
+}

@@ -1,0 +1,137 @@
+package io.flowcut.workflows.config;
+
+import io.flowcut.workflows.config.Settings.Section;
+import io.flowcut.workflows.config.Settings.Setting;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Which frames and which pixels of a video are labelled. A manifest may set the same for each video. */
+@Section("footage")
+public record FootageConfig(
+        @Setting(
+                "where labelling starts: seconds (90), a time (1:30, 0:01:30.5) or a frame number (2250f); empty = at the first frame")
+        String start,
+
+        @Setting(
+                "where labelling ends, written like footage.start; that frame is not labelled; empty = after the last frame")
+        String end,
+
+        @Setting(value = "frames a second to label; the frames between them get no labels; 0 = all frames", min = 0)
+        double fps,
+
+        @Setting(
+                "what to look at: rectangles X,Y,WIDTH,HEIGHT in pixels or percent, or mask images (white = inside), separated by semicolons; empty = the whole frame")
+        String region,
+
+        @Setting("what to ignore, written like footage.region")
+        String ignore,
+
+        @Setting("whether bars around the image are detected and cropped")
+        boolean cropBars,
+
+        @Setting("whether clocks, logos and subtitles before a moving camera are detected and ignored")
+        boolean ignoreOverlays,
+
+        @Setting(
+                "whether slow motion is detected and worked on at a larger stride; a flow.stride above 1 also turns this off")
+        boolean autoStride,
+
+        @Setting("whether HDR video (PQ, HLG) is tone-mapped to SDR")
+        boolean toneMap) {
+
+    private static final Pattern TIME = Pattern.compile("|\\d{1,9}f|(\\d{1,6}:){0,2}\\d{1,9}(\\.\\d+)?s?");
+    private static final Pattern RECTANGLE = Pattern.compile("(\\d{1,5}(\\.\\d+)?%? *, *){3}\\d{1,5}(\\.\\d+)?%?");
+
+    /** What is meant as a rectangle, and not as the name of a file. */
+    private static final Pattern NUMBERS = Pattern.compile("[-+\\d.,:%x ]+");
+
+    public static final FootageConfig DEFAULT = new FootageConfig("", "", 0, "", "", true, true, true, true);
+
+    public FootageConfig {
+        checkTime("footage.start", start);
+        checkTime("footage.end", end);
+        if (!end.isEmpty() && (value(end) == 0 || (isFrame(start) == isFrame(end) && value(end) <= value(start)))) {
+            throw Settings.invalid("footage.end", end, "a time after the start");
+        }
+        checkShapes("footage.region", region);
+        checkShapes("footage.ignore", ignore);
+    }
+
+    private static void checkTime(String key, String time) {
+        if (!TIME.matcher(time).matches()) {
+            throw Settings.invalid(key, time, "seconds (90), a time (1:30) or a frame number (2250f)");
+        }
+    }
+
+    private static void checkShapes(String key, String shapes) {
+        for (String shape : shapes(shapes)) {
+            if (isRectangle(shape)
+                    && (!RECTANGLE.matcher(shape).matches() || side(shape, 2, 100) == 0 || side(shape, 3, 100) == 0)) {
+                throw Settings.invalid(
+                        key, shape, "X,Y,WIDTH,HEIGHT with a width and a height above 0, or a mask image");
+            }
+        }
+    }
+
+    /** Whether a time is a frame number. */
+    public static boolean isFrame(String time) {
+        return time.endsWith("f");
+    }
+
+    /** The seconds of a time, or its frame number; 0 of an empty one. */
+    public static double value(String time) {
+        return Arrays.stream(time.replaceAll("[fs]", "").split(":", -1))
+                .mapToDouble(part -> part.isEmpty() ? 0 : Double.parseDouble(part))
+                .reduce(0, (larger, part) -> 60 * larger + part);
+    }
+
+    /** The rectangles and mask images of a region. */
+    public static List<String> shapes(String region) {
+        return Arrays.stream(region.split(";", -1))
+                .map(String::strip)
+                .filter(shape -> !shape.isEmpty())
+                .toList();
+    }
+
+    public static boolean isRectangle(String shape) {
+        return NUMBERS.matcher(shape).matches();
+    }
+
+    /**
+     * One of the four numbers of a rectangle, in pixels.
+     *
+     * @param whole what 100 percent are
+     */
+    public static double side(String rectangle, int number, int whole) {
+        String side = rectangle.split(",", -1)[number].strip();
+        return Double.parseDouble(side.replace("%", "")) * (side.endsWith("%") ? whole / 100.0 : 1);
+    }
+
+    /** The mask images that these settings name. */
+    public List<String> masks() {
+        return Stream.concat(shapes(region).stream(), shapes(ignore).stream())
+                .filter(shape -> !isRectangle(shape))
+                .toList();
+    }
+
+    /** Whether the user chose frames or pixels. */
+    public boolean restricts() {
+        return fps > 0 || !(start + end + region + ignore).isEmpty();
+    }
+
+    /** The same for the frames from {@code first} to before {@code after}. */
+    public FootageConfig between(int first, int after) {
+        return new FootageConfig(
+                first + "f", after + "f", fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap);
+    }
+
+    public FootageConfig withoutToneMap() {
+        return new FootageConfig(start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, false);
+    }
+
+    public FootageConfig withoutAutoStride() {
+        return new FootageConfig(start, end, fps, region, ignore, cropBars, ignoreOverlays, false, toneMap);
+    }
+}

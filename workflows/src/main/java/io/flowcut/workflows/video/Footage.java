@@ -1,0 +1,41 @@
+package io.flowcut.workflows.video;
+
+import java.util.List;
+
+/**
+ * What is labelled of a video, and what was detected in it, as run.json says it. Frame numbers and coordinates are those of the
+ * original.
+ *
+ * @param region the rectangle that is worked on: the region that the user chose, without bars
+ * @param bars whether bars were cropped
+ * @param overlays the first of the overlays that are ignored
+ * @param stride the mean number of frames that share their masks because they show slow motion; else 1
+ * @param hdr {@code PQ}, {@code HLG} or {@link #SDR}
+ * @param toneMapped whether HDR frames were converted to SDR
+ */
+public record Footage(
+        LabelledFrames labelled,
+        Area region,
+        boolean bars,
+        List<Overlay> overlays,
+        double stride,
+        String hdr,
+        boolean toneMapped) {
+
+    public static final String SDR = "none";
+
+    /** A film has thousands of subtitles, and this record travels in histories. */
+    private static final int LISTED = 8;
+
+    public Footage {
+        overlays = overlays.stream().limit(LISTED).toList();
+    }
+
+    /** Something that is fixed to the frame, from the frame {@code first} to before {@code end}. */
+    public record Overlay(Area area, int first, int end) {}
+
+    /** Of a video that is labelled whole, and as it is. */
+    public static Footage plain(int frames, int width, int height) {
+        return new Footage(LabelledFrames.all(frames), new Area(0, 0, width, height), false, List.of(), 1, SDR, false);
+    }
+}
