@@ -2,9 +2,11 @@ package io.flowcut.workflows;
 
 import io.flowcut.workflows.config.ChunkSteps.Step;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.ClassActivities;
 import io.flowcut.workflows.video.StepStats;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -23,7 +25,10 @@ public record GpuUse(double seconds, long frames, long lost) {
         Set<String> onGpu = Arrays.stream(Step.values())
                 .filter(config::onGpuQueue)
                 .map(Step::label)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
+        if (config.classes().byText()) {
+            onGpu.add(ClassActivities.EMBEDDINGS);
+        }
         GpuUse sum = NONE;
         for (StepStats step : steps) {
             double seconds = onGpu.contains(step.step()) ? step.seconds() : 0;

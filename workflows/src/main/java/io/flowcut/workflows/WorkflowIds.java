@@ -1,6 +1,7 @@
 package io.flowcut.workflows;
 
 import io.flowcut.workflows.assembly.AssemblyRequest;
+import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -81,7 +82,9 @@ public final class WorkflowIds {
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("cannot read " + component, e);
             }
-            if (value.equals(OutlineConfig.DEFAULT) || value.equals(FootageConfig.DEFAULT)) {
+            if (value.equals(OutlineConfig.DEFAULT)
+                    || value.equals(FootageConfig.DEFAULT)
+                    || value.equals(ClassesConfig.DEFAULT)) {
                 // It came later: jobs that were submitted before keep their ids.
                 continue;
             }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.assembly;
 
+import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.config.AssemblyConfig;
@@ -47,6 +48,7 @@ final class DatasetCard {
                         .map(SegmentSelection::labels)
                         .sorted()
                         .toList());
+        description.put("classes", request.classes());
         description.put("config", Map.of("assembly", request.config()));
         description.put("schema", schema());
         return description;
@@ -110,6 +112,9 @@ final class DatasetCard {
                     .append(cell("train", row));
             text.append(" | ").append(cell("val", row)).append(" |\n");
         }
+        if (!histogram("train", "classes").isEmpty()) {
+            appendClasses(text);
+        }
         HISTOGRAMS.forEach((histogram, title) -> {
             text.append("\n## ").append(title).append("\n\n| | train | val |\n|---|---|---|\n");
             appendHistogram(text, histogram);
@@ -131,6 +136,20 @@ final class DatasetCard {
                 + " that move alike may be one, and what stands still is missing. The frames are not part of the"
                 + " dataset; videos.jsonl says where they lie, and their licence is that of the videos.\n");
         return text.toString();
+    }
+
+    private void appendClasses(StringBuilder text) {
+        text.append(
+                "\n## Instances of each class\n\nA model or a person gave the names; run.json of the labels names the model.\n\n");
+        text.append("| id | class | train | val |\n|---|---|---|---|\n");
+        Map<Object, Object> train = histogram("train", "classes");
+        Map<Object, Object> val = histogram("val", "classes");
+        for (VisFile.Category one : VisFile.Category.numbered(request.classes())) {
+            // A backslash keeps any punctuation from being read as Markdown or HTML.
+            String name = one.name().replaceAll("\\p{Punct}", "\\\\$0");
+            text.append("| " + one.id() + " | " + name + " | " + train.get(one.name()) + " | " + val.get(one.name())
+                    + " |\n");
+        }
     }
 
     private void appendHistogram(StringBuilder text, String histogram) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import io.flowcut.activities.dataset.LabelFiles;
 import io.flowcut.activities.dataset.export.YouTubeVisWriter;
 import io.flowcut.activities.dataset.export.YouTubeVisWriter.RunLengths;
+import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.storage.OutputNames;
@@ -13,7 +14,9 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,15 +29,18 @@ final class SegmentFile implements AutoCloseable {
     private static final ObjectReader VIDEO = YouTubeVisWriter.ELEMENTS.readerFor(Video.class);
     private static final ObjectReader OBJECT = YouTubeVisWriter.ELEMENTS.readerFor(LabelledObject.class);
 
+    private static final ObjectReader CATEGORY = YouTubeVisWriter.ELEMENTS.readerFor(VisFile.Category.class);
+
     private final String folder;
     private final JsonParser videos;
     private final JsonParser objects;
+    private final Map<Integer, String> classes = new LinkedHashMap<>();
     private Optional<LabelledObject> nextObject;
 
     private record Video(
             long id, int width, int height, List<String> fileNames, String sourceVideo, List<Integer> frames) {}
 
-    private record LabelledObject(long videoId, double score, RunLengths[] segmentations) {}
+    private record LabelledObject(long videoId, int categoryId, double score, RunLengths[] segmentations) {}
 
     /**
      * A segment as it stands in the file.
@@ -60,12 +66,28 @@ final class SegmentFile implements AutoCloseable {
         try {
             videos = YouTubeVisWriter.ELEMENTS.createParser(files.open(folder, FILE));
             objects = YouTubeVisWriter.ELEMENTS.createParser(files.open(folder, FILE));
+            readClasses(files);
             enter(videos, "videos");
             enter(objects, "annotations");
             nextObject = next(objects, OBJECT);
         } catch (IOException e) {
             throw unreadable(e);
         }
+    }
+
+    private void readClasses(LabelFiles files) throws IOException {
+        try (JsonParser parser = YouTubeVisWriter.ELEMENTS.createParser(files.open(folder, FILE))) {
+            enter(parser, "categories");
+            while (parser.nextToken() == JsonToken.START_OBJECT) {
+                VisFile.Category category = CATEGORY.readValue(parser);
+                classes.put(category.id(), category.name());
+            }
+        }
+    }
+
+    /** The names of the classes, in the order of their numbers. */
+    List<String> classes() {
+        return List.copyOf(classes.values());
     }
 
     private static void enter(JsonParser parser, String array) throws IOException {
@@ -95,7 +117,7 @@ final class SegmentFile implements AutoCloseable {
                 List<Rle> masks = Arrays.stream(object.segmentations())
                         .map(mask -> Rle.parse(video.width(), video.height(), mask.counts()))
                         .toList();
-                found.add(new Segment.SegmentObject(object.score(), masks));
+                found.add(new Segment.SegmentObject(object.score(), masks, classes.get(object.categoryId())));
                 nextObject = next(objects, OBJECT);
             }
             return Optional.of(new Entry(video.sourceVideo(), video.fileNames(), new Segment(video.frames(), found)));

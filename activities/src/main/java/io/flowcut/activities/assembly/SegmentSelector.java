@@ -123,7 +123,12 @@ final class SegmentSelector {
                 }
             }
             return new SegmentSelection(
-                    request.labels(), sink.commit(), writeIndex(index), filter.dropped(), warnings(request, run));
+                    request.labels(),
+                    sink.commit(),
+                    writeIndex(index),
+                    filter.dropped(),
+                    warnings(request, run),
+                    file.classes());
         }
     }
 

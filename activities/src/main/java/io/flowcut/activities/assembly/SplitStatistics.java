@@ -4,8 +4,12 @@ import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.workflows.assembly.AssemblyResult.Split;
+import io.flowcut.workflows.config.ClassNames;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** Counts and histograms over one side of a dataset's split. */
@@ -26,6 +30,7 @@ final class SplitStatistics {
     private final Map<Integer, Long> objects = new TreeMap<>();
     private final Map<String, Long> sizes = new LinkedHashMap<>();
     private final Map<String, Long> scores = new LinkedHashMap<>();
+    private final Map<String, Long> byClass = new HashMap<>();
 
     SplitStatistics() {
         for (int end : LENGTHS) {
@@ -56,6 +61,7 @@ final class SplitStatistics {
         objects.merge(segment.objects().size(), 1L, Long::sum);
         for (Segment.SegmentObject object : segment.objects()) {
             instances++;
+            byClass.merge(Objects.requireNonNullElse(object.category(), ClassNames.NONE), 1L, Long::sum);
             scoreSum += object.score();
             int score = Math.min(SCORES - 1, (int) (object.score() * SCORES));
             scores.merge("from " + score / (double) SCORES, 1L, Long::sum);
@@ -80,13 +86,18 @@ final class SplitStatistics {
         return new Split(videos, segments, instances, instances == 0 ? 0 : scoreSum / instances);
     }
 
-    /** Everything, for statistics.json: each histogram by the upper end of its classes. */
-    Map<String, Object> values() {
+    /** Everything, for statistics.json: each histogram by the upper end of its bins, and the instances of each class where there are classes. */
+    Map<String, Object> values(List<String> classes) {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("videos", videos);
         values.put("segments", segments);
         values.put("instances", instances);
         values.put("meanScore", split().meanScore());
+        if (!classes.equals(List.of(ClassNames.NONE))) {
+            Map<String, Long> counted = new LinkedHashMap<>();
+            classes.forEach(name -> counted.put(name, byClass.getOrDefault(name, 0L)));
+            values.put("classes", counted);
+        }
         values.put("framesOfVideos", lengths);
         values.put("framesBetween", gaps);
         values.put("objectsOfSegments", objects);

@@ -1,11 +1,13 @@
 package io.flowcut.activities.assembly;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.export.YouTubeVisWriter;
+import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileSystem;
@@ -115,8 +117,8 @@ final class TrainingDataset {
         try (FileSystem.Draft trainFile = output.stage("train.json");
                 FileSystem.Draft valFile = output.stage("val.json");
                 FileSystem.Draft list = output.stage("videos.jsonl")) {
-            writeSide(request.name(), train, segments, new DigestOutputStream(trainFile.stream(), digest), progress);
-            writeSide(request.name(), val, segments, new DigestOutputStream(valFile.stream(), digest), progress);
+            writeSide(request, train, segments, new DigestOutputStream(trainFile.stream(), digest), progress);
+            writeSide(request, val, segments, new DigestOutputStream(valFile.stream(), digest), progress);
             writeVideos(sides, new DigestOutputStream(list.stream(), digest));
             // It goes first and comes last: what lies beside it belongs to it.
             output.delete(DESCRIPTION);
@@ -131,10 +133,16 @@ final class TrainingDataset {
         return hex;
     }
 
-    private void writeSide(String name, Side side, VideoSegments segments, OutputStream out, StepProgress progress)
+    private void writeSide(
+            WriteRequest request, Side side, VideoSegments segments, OutputStream out, StepProgress progress)
             throws IOException {
-        String description = "FlowCut training segments of " + name + ", " + side.name;
-        try (YouTubeVisWriter writer = new YouTubeVisWriter(out, description, side.labelledBy())) {
+        String description = "FlowCut training segments of " + request.name() + ", " + side.name;
+        try (YouTubeVisWriter writer = new YouTubeVisWriter(
+                new JsonFactory().createGenerator(out),
+                description,
+                side.labelledBy(),
+                null,
+                VisFile.Category.numbered(request.classes()))) {
             int passed = 0;
             for (DatasetVideo video : side.videos) {
                 IndexedVideo indexed = video.video();
@@ -182,7 +190,7 @@ final class TrainingDataset {
 
     private void writeDescriptions(WriteRequest request, OutputFolder output, List<Side> sides, String digest) {
         Map<String, Map<String, Object>> statistics = new LinkedHashMap<>();
-        sides.forEach(side -> statistics.put(side.name, side.statistics.values()));
+        sides.forEach(side -> statistics.put(side.name, side.statistics.values(request.classes())));
         output.write("statistics.json", json(statistics));
         DatasetCard card = new DatasetCard(request, digest, statistics);
         output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));

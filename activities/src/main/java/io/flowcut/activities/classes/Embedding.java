@@ -1,14 +1,9 @@
 package io.flowcut.activities.classes;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 
 /** A direction in a network's feature space: a vector of length 1. Only those of the same network can be compared. */
-public record Embedding(@JsonValue float[] values) {
-
-    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-    public Embedding {}
+public record Embedding(float[] values) {
 
     /** The direction of a vector. */
     public static Embedding of(float[] vector) {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.classes;
 
 import io.flowcut.workflows.video.ModelUse;
+import java.util.List;
 
 /** A network that embeds objects. Opening one loads nothing. */
 public interface Encoder extends AutoCloseable {
@@ -10,7 +11,8 @@ public interface Encoder extends AutoCloseable {
 
     ModelUse model();
 
-    Embedding embed(ObjectCrop crop);
+    /** The mean embedding of one or more views of an object. */
+    Embedding embed(List<ObjectCrop> views);
 
     @Override
     void close();

@@ -6,6 +6,9 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.siglip.Siglip;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.video.RgbImage;
+import io.flowcut.workflows.config.ClassesConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +29,13 @@ public final class SiglipEncoder implements TextEncoder {
 
     /** @param name in the model cache, or the path of a model folder */
     public SiglipEncoder(ModelRuntime runtime, String name) {
+        if (name.equals(ClassesConfig.DEFAULT.model())
+                && !runtime.cache().names().contains(name)) {
+            throw new FlowCutException(
+                    ErrorType.MISSING_MODEL,
+                    "model " + name + ": not in " + runtime.cache().root()
+                            + "; to name tracks by text, run: flowcut models add google/" + name);
+        }
         model = runtime.open(name, ModelCard.Kind.CLASSES, Siglip::load);
     }
 
@@ -40,21 +50,30 @@ public final class SiglipEncoder implements TextEncoder {
     }
 
     @Override
-    public Embedding embed(ObjectCrop crop) {
-        List<RgbImage> image = List.of(crop.faded());
+    public Embedding embed(List<ObjectCrop> views) {
+        List<RgbImage> images = views.stream().map(ObjectCrop::faded).toList();
         ImageTensor tensors = new ImageTensor(model.card().input());
-        return Embedding.of(model.run("an image", siglip -> {
-            int grid = siglip.grid();
-            float[] weights = crop.coverage(grid).orElseGet(() -> new float[grid * grid]);
-            for (int i = 0; i < weights.length; i++) {
-                weights[i] += OUTSIDE;
+        List<float[]> vectors = model.run(
+                views.size() + " images",
+                siglip -> siglip.embedImages(
+                        tensors.of(images, siglip.side(), siglip.side()), patchWeights(views, siglip.grid())));
+        return Embedding.mean(vectors.stream().map(Embedding::of).toList());
+    }
+
+    private static float[] patchWeights(List<ObjectCrop> views, int grid) {
+        int patches = grid * grid;
+        float[] weights = new float[views.size() * patches];
+        for (int view = 0; view < views.size(); view++) {
+            float[] covered = views.get(view).coverage(grid).orElse(new float[patches]);
+            for (int i = 0; i < patches; i++) {
+                weights[view * patches + i] = covered[i] + OUTSIDE;
             }
-            return siglip.embedImage(tensors.of(image, siglip.side(), siglip.side()), weights);
-        }));
+        }
+        return weights;
     }
 
     @Override
-    public List<Embedding> embed(List<String> phrases) {
+    public List<Embedding> embedPhrases(List<String> phrases) {
         List<Embedding> embeddings = new ArrayList<>();
         for (int first = 0; first < phrases.size(); first += PHRASES) {
             List<String> prompts = phrases.stream()

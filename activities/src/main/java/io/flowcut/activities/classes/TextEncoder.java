@@ -5,7 +5,7 @@ import java.util.List;
 /** An encoder that embeds phrases in the same space as objects. */
 public interface TextEncoder extends Encoder {
 
-    List<Embedding> embed(List<String> phrases);
+    List<Embedding> embedPhrases(List<String> phrases);
 
     /** What a similarity is multiplied by to become a logit. */
     double logitScale();

@@ -1,5 +1,6 @@
 package io.flowcut.activities.dataset;
 
+import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.natives.NativeLibraries;
 import java.awt.Graphics2D;
 import java.awt.image.BufferedImage;
@@ -56,6 +57,17 @@ public record Lettering(int height) {
             drawn.setRGB(i % columns, i / columns, cover[i] << 24 | colour);
         }
         graphics.drawImage(drawn, x - stroke, y - baseline, null);
+    }
+
+    /** Draws white text with a dark line around it in the middle of a box, and within the width of the image. */
+    public void label(BufferedImage image, String text, Box box) {
+        int stroke = Math.max(1, height / 7);
+        int x = Math.max(0, Math.min(image.getWidth() - width(text), box.left() + (box.width() - width(text)) / 2));
+        int y = box.top() + (box.height() + height) / 2;
+        Graphics2D graphics = image.createGraphics();
+        draw(graphics, text, x, y, 0, 4 * stroke);
+        draw(graphics, text, x, y, 0xffffff, stroke);
+        graphics.dispose();
     }
 
     private double scale() {

@@ -5,9 +5,14 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +31,24 @@ public final class Outcomes {
         SortedMap<Integer, VideoOutcome> added = new TreeMap<>();
         request.outcomes().forEach(outcome -> added.put(outcome.position(), outcome));
         return pages.put(request.previous(), added);
+    }
+
+    /** The same outcomes, with another result for each video that the function gives one for. */
+    public ArtifactRef replace(ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change) {
+        ArtifactRef present = recorded;
+        List<VideoOutcome> changed = new ArrayList<>();
+        for (Iterator<VideoOutcome> all = from(0, recorded).iterator(); all.hasNext(); ) {
+            VideoOutcome outcome = all.next();
+            outcome.result()
+                    .flatMap(change)
+                    .ifPresent(video ->
+                            changed.add(new VideoOutcome(outcome.position(), Optional.of(video), Optional.empty())));
+            if (changed.size() == StoredPages.SIZE || (!all.hasNext() && !changed.isEmpty())) {
+                present = append(new OutcomesRequest(Optional.of(present), changed));
+                changed.clear();
+            }
+        }
+        return present;
     }
 
     /** The last outcome of each video, in the order of the manifest, from a position on. */

@@ -3,12 +3,12 @@ package io.flowcut.activities.label;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
-import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.dataset.export.YouTubeVisWriter;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.matching.Segment;
@@ -24,19 +24,20 @@ import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts annotations.json and segments.json together from the artifacts of all videos, one video at a time. Both appear
@@ -94,23 +95,27 @@ public final class DatasetAssembly {
         checked.write();
         checked.unapplied().forEach(totals::warnFirst);
         output.tidy("");
+        String namedBy = totals.naming().map(Naming::model).orElse(null);
+        List<String> classes = totals.naming()
+                .map(naming -> checked.classesAfter(
+                        ClassDefinitions.read(store, naming.classes()).names(),
+                        request.config().classes().keepUnnamed()))
+                .orElseGet(checked::classes);
         MessageDigest digest = Sha256.begin();
         String labels;
         try (FileSystem.Draft annotations = output.stage(OutputNames.ANNOTATIONS);
                 FileSystem.Draft segments = output.stage(OutputNames.SEGMENTS)) {
-            List<VisFile.Category> classes = new ArrayList<>();
-            checked.classes().forEach(name -> classes.add(new VisFile.Category(classes.size() + 1, name)));
             String name = request.name();
             writeAnnotations(
                     videos,
                     passed,
-                    writer(annotations, digest, "FlowCut labels of " + name, labelledBy, classes),
+                    writer(annotations, digest, "FlowCut labels of " + name, labelledBy, namedBy, classes),
                     checked,
-                    classes);
+                    totals);
             writeSegments(
                     videos,
                     passed,
-                    writer(segments, digest, "FlowCut segments of " + name, labelledBy, List.of(VisFile.FOREGROUND)));
+                    writer(segments, digest, "FlowCut segments of " + name, labelledBy, namedBy, classes));
             labels = Sha256.finish(digest);
             output.deleteSummaryOfOtherLabels(labels);
             segments.commit();
@@ -121,7 +126,7 @@ public final class DatasetAssembly {
         // What was found comes first: flowcut import starts from there.
         RunManifest.of(request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
                 .write(store);
-        return totals.result(corrected, labels);
+        return totals.result(corrected, labels, classes);
     }
 
     private static YouTubeVisWriter writer(
@@ -129,10 +134,16 @@ public final class DatasetAssembly {
             MessageDigest digest,
             String description,
             String labelledBy,
-            List<VisFile.Category> classes)
+            @Nullable String namedBy,
+            List<String> classes)
             throws IOException {
         OutputStream out = new DigestOutputStream(file.stream(), digest);
-        return new YouTubeVisWriter(new JsonFactory().createGenerator(out), description, labelledBy, classes);
+        return new YouTubeVisWriter(
+                new JsonFactory().createGenerator(out),
+                description,
+                labelledBy,
+                namedBy,
+                VisFile.Category.numbered(classes));
     }
 
     private void writeAnnotations(
@@ -140,11 +151,8 @@ public final class DatasetAssembly {
             Runnable passed,
             YouTubeVisWriter writer,
             CheckedTracks checked,
-            List<VisFile.Category> classes)
+            DatasetTotals totals)
             throws IOException {
-        Map<String, Integer> ids =
-                classes.stream().collect(Collectors.toMap(VisFile.Category::name, VisFile.Category::id));
-        int unnamed = Objects.requireNonNull(ids.get(Corrections.OBJECT));
         // Of long videos alone; there may be millions of others.
         Map<String, List<FrameRange>> parts = new HashMap<>();
         try (writer) {
@@ -169,10 +177,9 @@ public final class DatasetAssembly {
                 List<FrameRange> ranges = parts.getOrDefault(
                         video.info().source().videoId(),
                         List.of(new FrameRange(0, video.info().frames())));
-                Map<Integer, Integer> classOf = new HashMap<>();
-                checked.of(video.info())
-                        .tracks()
-                        .forEach(track -> classOf.put(track.track().id(), ids.get(track.category())));
+                Set<Integer> checkedIds = checked.of(video.info()).tracks().stream()
+                        .map(track -> track.track().id())
+                        .collect(Collectors.toSet());
                 try (JsonLines.Reader<Track> tracks = JsonLines.open(store, video.tracks(), Track.class)) {
                     while (tracks.hasNext()) {
                         Track track = tracks.next();
@@ -182,8 +189,8 @@ public final class DatasetAssembly {
                                 number + part + 1,
                                 range.size(),
                                 VideoParts.within(range, track),
-                                classOf.getOrDefault(track.id(), unnamed),
-                                classOf.containsKey(track.id()));
+                                checkedIds.contains(track.id()));
+                        totals.count(track.className());
                     }
                 }
                 number += ranges.size();

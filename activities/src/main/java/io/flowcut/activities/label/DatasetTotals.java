@@ -1,15 +1,19 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Adds up what the videos of a dataset report. */
 final class DatasetTotals {
@@ -19,6 +23,9 @@ final class DatasetTotals {
     private final List<FailedVideo> failures = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
+    private final Map<String, Long> byClass = new HashMap<>();
+    private Optional<Naming> naming = Optional.empty();
+    private long leftOut;
     private int first;
     private int videos;
     private int failed;
@@ -47,6 +54,8 @@ final class DatasetTotals {
         masks += video.maskCount();
         tracks += video.trackCount();
         segments += video.segmentCount();
+        naming = naming.or(video::naming);
+        leftOut += video.naming().map(Naming::leftOut).orElse(0);
         for (StepStats step : video.stats()) {
             stats.merge(step.step(), step, StepStats::plus);
         }
@@ -56,6 +65,16 @@ final class DatasetTotals {
         if (video.trackCount() > MaskExport.MAX_ID) {
             warn(videoId + ": " + video.trackCount() + " tracks; masks/ shows the best " + MaskExport.MAX_ID);
         }
+    }
+
+    /** Counts a track of a class. */
+    void count(String className) {
+        byClass.merge(className, 1L, Long::sum);
+    }
+
+    /** How the first video's tracks were named; all have the same model and classes. */
+    Optional<Naming> naming() {
+        return naming;
     }
 
     /** A warning that no number of warnings about videos crowds out. */
@@ -90,7 +109,9 @@ final class DatasetTotals {
         return failures.isEmpty() ? "there was no video" : failures.get(0).message();
     }
 
-    DatasetResult result(ArtifactRef outcomes, String digest) {
+    DatasetResult result(ArtifactRef outcomes, String digest, List<String> classes) {
+        Map<String, Long> counted = new LinkedHashMap<>();
+        classes.forEach(name -> counted.put(name, byClass.getOrDefault(name, 0L)));
         List<String> listed = new ArrayList<>(warnings);
         if (unlistedWarnings > 0) {
             listed.add(unlistedWarnings + " more warnings");
@@ -106,6 +127,7 @@ final class DatasetTotals {
                 segments,
                 failures,
                 List.copyOf(stats.values()),
-                listed);
+                listed,
+                naming.map(first -> new ClassCounts(first.model(), counted, leftOut)));
     }
 }

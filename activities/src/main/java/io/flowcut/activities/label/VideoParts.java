@@ -52,6 +52,6 @@ final class VideoParts {
         List<TrackMask> masks = track.masks().stream()
                 .map(mask -> new TrackMask(mask.frame() - part.first(), mask.mask(), mask.score()))
                 .toList();
-        return new Track(track.id(), track.score(), masks);
+        return new Track(track.id(), track.score(), masks, track.named());
     }
 }

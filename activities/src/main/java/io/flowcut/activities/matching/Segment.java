@@ -1,10 +1,13 @@
 package io.flowcut.activities.matching;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.video.View;
+import io.flowcut.workflows.config.ClassNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A few frames of a video with the objects that are seen in all of them: one training sample.
@@ -48,10 +51,22 @@ public record Segment(List<Integer> frames, List<SegmentObject> objects) {
      *
      * @param score mean quality score of its masks, in [0, 1]
      * @param masks its mask in each frame of the segment
+     * @param category the name of its class; null where it has none
      */
-    public record SegmentObject(double score, List<Rle> masks) {
+    public record SegmentObject(
+            double score,
+            List<Rle> masks,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String category) {
         public SegmentObject {
             masks = List.copyOf(masks);
+            category = ClassNames.NONE.equals(category) ? null : category;
+        }
+
+        /** An object without a class. */
+        public SegmentObject(double score, List<Rle> masks) {
+            this(score, masks, null);
         }
 
         /** The object as a track through the segment's own frames, whose first is 0. */
@@ -60,7 +75,7 @@ public record Segment(List<Integer> frames, List<SegmentObject> objects) {
             for (int i = 0; i < masks.size(); i++) {
                 tracked.add(new TrackMask(i, masks.get(i), score));
             }
-            return new Track(id, score, tracked);
+            return new Track(id, score, tracked, category == null ? null : new TrackClass(category, null));
         }
     }
 }

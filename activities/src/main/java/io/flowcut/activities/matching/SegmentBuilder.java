@@ -8,6 +8,7 @@ import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -40,7 +41,12 @@ public final class SegmentBuilder {
      */
     public static int build(
             VideoTracks video, View view, List<Integer> shots, MatchingConfig config, Consumer<Segment> sink) {
-        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(segment.renumbered(view)));
+        IdentityHashMap<Rle, String> classes = new IdentityHashMap<>();
+        video.tracks().stream()
+                .filter(track -> track.named() != null)
+                .forEach(track -> track.masks().forEach(mask -> classes.put(mask.mask(), track.className())));
+        SegmentBuilder builder = new SegmentBuilder(
+                config, segment -> sink.accept(named(segment, classes).renumbered(view)));
         int[] next = new int[video.tracks().size()];
         for (int distinct = 0; distinct < view.frames(); distinct++) {
             int frame = view.place(distinct);
@@ -62,6 +68,18 @@ public final class SegmentBuilder {
             builder.add(new FrameMasks(distinct, video.width(), video.height(), inFrame));
         }
         return video.tracks().stream().mapToInt(track -> track.masks().size()).sum();
+    }
+
+    /** Each object has the class of the track that its first mask is of. */
+    private static Segment named(Segment segment, IdentityHashMap<Rle, String> classes) {
+        return new Segment(
+                segment.frames(),
+                segment.objects().stream()
+                        .map(object -> new Segment.SegmentObject(
+                                object.score(),
+                                object.masks(),
+                                classes.get(object.masks().get(0))))
+                        .toList());
     }
 
     /**

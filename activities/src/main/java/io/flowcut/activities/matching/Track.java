@@ -1,10 +1,13 @@
 package io.flowcut.activities.matching;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.video.View;
+import io.flowcut.workflows.config.ClassNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One object through a video.
@@ -12,8 +15,13 @@ import java.util.Optional;
  * @param id from 1, unique in the video, the same in masks, JSON and report
  * @param score quality score in [0, 1]
  * @param masks at least one, by frame, at most one a frame
+ * @param named its class; null where it has none
  */
-public record Track(int id, double score, List<TrackMask> masks) {
+public record Track(
+        int id,
+        double score,
+        List<TrackMask> masks,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TrackClass named) {
     public Track {
         masks = List.copyOf(masks);
         if (id < 1 || masks.isEmpty()) {
@@ -24,6 +32,16 @@ public record Track(int id, double score, List<TrackMask> masks) {
                 throw new IllegalArgumentException("masks of track " + id + " are not in the order of frames");
             }
         }
+    }
+
+    /** A track without a class. */
+    public Track(int id, double score, List<TrackMask> masks) {
+        this(id, score, masks, null);
+    }
+
+    /** The name of its class, which may be {@link ClassNames#NONE}. */
+    public String className() {
+        return named == null ? ClassNames.NONE : named.name();
     }
 
     /** A track through a view as one through the whole video; empty where all of it is hidden. */

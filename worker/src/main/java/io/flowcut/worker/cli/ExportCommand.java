@@ -10,6 +10,7 @@ import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.dataset.export.CvatExport;
 import io.flowcut.activities.dataset.export.DatasetPictures;
 import io.flowcut.activities.dataset.export.DavisExport;
+import io.flowcut.activities.dataset.export.ExampleExport;
 import io.flowcut.activities.dataset.export.JsonExport;
 import io.flowcut.activities.dataset.export.LabelStudioExport;
 import io.flowcut.activities.dataset.export.PolygonLoss;
@@ -40,11 +41,11 @@ import picocli.CommandLine.Parameters;
             "",
             "cvat: CVAT for video 1.1, a zip for each video; polygons run at most " + Outline.TOLERANCE
                     + " pixel from the masks. yolo: a folder to train YOLO's segmentation on. labelstudio: a folder of tasks for"
-                    + " its video and image templates. mp4: the video with coloured masks and track numbers.",
+                    + " its video and image templates. mp4: the video with coloured masks, track numbers and classes.",
             "",
             "coco: COCO JSON with an image for each frame, video_id, frame_id and instance_id; with the frames where --out"
                     + " does not end in .json. ytvis: YouTube-VIS JSON. davis: palette PNGs, VIDEO/FRAME.png. rle: a line of"
-                    + " JSON for each mask."
+                    + " JSON for each mask. examples: CLASS/*.png, crops of the best tracks of each class, for flowcut label --examples."
         },
         footer = {
             "",
@@ -62,7 +63,8 @@ final class ExportCommand extends BaseCommand {
         mp4,
         ytvis,
         davis,
-        rle
+        rle,
+        examples
     }
 
     @Parameters(paramLabel = "PATH", description = "A folder that flowcut label wrote, or another dataset.")
@@ -97,7 +99,8 @@ final class ExportCommand extends BaseCommand {
 
     @Option(
             names = "--classes",
-            description = "Keep the classes that people gave to tracks of FlowCut; without it all are \"object\".")
+            description =
+                    "Keep the classes that people gave to tracks of FlowCut; without it all are \"object\". Implied where FlowCut named the tracks.")
     private boolean classes;
 
     @Override
@@ -107,8 +110,8 @@ final class ExportCommand extends BaseCommand {
         }
         LabelledDataset opened = new DatasetOpener(set).open(path);
         boolean ours = DatasetOpener.isLabels(path);
-        LabelledDataset dataset =
-                new DatasetPart(opened, video, classes || !ours, ours ? RunFootage.read(folder()) : Map.of());
+        boolean named = classes || !ours || opened.namedBy().isPresent() || format == Format.examples;
+        LabelledDataset dataset = new DatasetPart(opened, video, named, ours ? RunFootage.read(folder()) : Map.of());
         PolygonLoss loss = new PolygonLoss();
         long objects = write(dataset, ours, loss, target.toAbsolutePath().normalize());
         terminal()
@@ -130,7 +133,7 @@ final class ExportCommand extends BaseCommand {
                 CvatExport cvat = new CvatExport(every, loss);
                 yield eachVideo(dataset, out, ".zip", (one, folder, file) -> cvat.write(dataset, one, folder, file));
             }
-            case coco, yolo, labelstudio, mp4 ->
+            case coco, yolo, labelstudio, mp4, examples ->
                 format == Format.coco && out.toString().endsWith(".json")
                         ? json(JsonExport.Format.COCO, dataset, out)
                         : withPictures(dataset, ours, loss, out);
@@ -165,6 +168,7 @@ final class ExportCommand extends BaseCommand {
         OutputFolder folder = OutputFolder.ofExports(out);
         return switch (format) {
             case yolo -> new YoloExport(pictures, loss).write(dataset, folder);
+            case examples -> new ExampleExport(dataset, pictures).write(folder);
             case labelstudio ->
                 new LabelStudioExport(pictures, out.getFileName().toString()).write(dataset, folder);
             default -> {

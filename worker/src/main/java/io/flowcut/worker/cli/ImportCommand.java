@@ -36,7 +36,10 @@ final class ImportCommand extends BaseCommand {
             description = "The video that the file belongs to, where neither its name nor its tracks say so.")
     private Optional<String> video = Optional.empty();
 
-    @Option(names = "--classes", description = "Keep the labels that tracks have in CVAT as their classes.")
+    @Option(
+            names = "--classes",
+            description =
+                    "Keep the labels that tracks have in CVAT as their classes. Implied where FlowCut named the tracks.")
     private boolean classes;
 
     @Option(

@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  flowcut label clip.mp4 --out out/clip",
             "  flowcut label gate.mp4 --out out/gate --start 1:30 --end 2:00 --ignore 0,0,320,40 --preview",
+            "  flowcut label videos/ --out out/named --classes person,car,dog",
             "  flowcut label frames/ --out out/frames --set ncut.maxMasks=5",
             "  flowcut label videos/*.mp4 --out out/all --config settings.yaml --json | tail -1",
             "",

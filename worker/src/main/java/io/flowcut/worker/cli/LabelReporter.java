@@ -6,12 +6,14 @@ import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.worker.tracking.RunTracking;
 import io.flowcut.workflows.api.LabelResult.Counts;
+import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Tells MLflow of finished labelling runs, and says what came out of them. */
 final class LabelReporter {
@@ -85,6 +87,9 @@ final class LabelReporter {
         result.put("masks", summary.counts().masks());
         result.put("tracks", summary.counts().tracks());
         result.put("segments", summary.counts().segments());
+        if (summary.classes() != null) {
+            result.put("classes", summary.classes());
+        }
         result.put("seconds", summary.seconds());
         result.put("framesPerSecond", summary.framesPerSecond());
         result.put(
@@ -128,6 +133,9 @@ final class LabelReporter {
                 summary.labelledBy(),
                 reused,
                 computed + reused);
+        if (summary.classes() != null) {
+            out.println(describe(summary.classes()));
+        }
         for (String warning : summary.warnings()) {
             out.println("warning: " + warning);
         }
@@ -135,6 +143,15 @@ final class LabelReporter {
             out.println("skipped " + failure.videoId() + ": " + failure.message());
         }
         out.println("report: " + report);
+    }
+
+    private static String describe(ClassCounts classes) {
+        String used = classes.tracks().entrySet().stream()
+                .filter(one -> one.getValue() > 0)
+                .map(one -> one.getKey() + " " + one.getValue())
+                .collect(Collectors.joining(", "));
+        return "named by " + classes.namedBy() + ": " + (used.isEmpty() ? "no track" : used)
+                + (classes.leftOut() > 0 ? "; " + count(classes.leftOut(), "track") + " of no class left out" : "");
     }
 
     private static String count(long number, String unit) {

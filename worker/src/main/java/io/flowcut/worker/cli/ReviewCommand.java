@@ -14,6 +14,7 @@ import io.flowcut.activities.dataset.export.CvatExport;
 import io.flowcut.activities.dataset.export.DoubtfulTracks;
 import io.flowcut.activities.dataset.export.DoubtfulTracks.Doubt;
 import io.flowcut.activities.dataset.export.PolygonLoss;
+import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.storage.DiskFiles;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,7 +38,7 @@ import picocli.CommandLine.Parameters;
                     + " all tracks of the video; the doubtful ones have the label \"" + CvatImport.CHECK
                     + "\", so the task in CVAT needs the labels \"" + Corrections.OBJECT + "\" and \""
                     + CvatImport.CHECK
-                    + "\". Give what comes back to flowcut import."
+                    + "\", and those of your classes. Give what comes back to flowcut import."
         },
         footer = {"", "Example:", "  flowcut review out/clip --worst 5 --out review"})
 final class ReviewCommand extends BaseCommand {
@@ -85,13 +87,19 @@ final class ReviewCommand extends BaseCommand {
             LabelledDataset dataset, LabelledVideo video, List<Doubt> doubts, OutputFolder folder, String file) {
         List<LabelledTrack> tracks = new ArrayList<>();
         dataset.tracks(video, tracks::add);
+        // Import keeps every label of tracks that FlowCut named, so they have to go out with their names.
+        List<VisFile.Category> classes =
+                dataset.namedBy().isPresent() ? dataset.categories() : List.of(VisFile.FOREGROUND);
+        Map<Integer, String> names =
+                classes.stream().collect(Collectors.toMap(VisFile.Category::id, VisFile.Category::name));
+        List<String> all = Stream.concat(classes.stream().map(VisFile.Category::name), Stream.of(CvatImport.CHECK))
+                .toList();
         List<String> labels = tracks.stream()
                 .map(track -> doubts.stream().anyMatch(doubt -> doubt.track() == track.id())
                         ? CvatImport.CHECK
-                        : Corrections.OBJECT)
+                        : names.getOrDefault(track.category(), Corrections.OBJECT))
                 .toList();
         String notes = String.join("\n", doubts.stream().map(Doubt::toString).toList()) + "\n";
-        new CvatExport(1, new PolygonLoss())
-                .write(video, tracks, labels, List.of(Corrections.OBJECT, CvatImport.CHECK), notes, folder, file);
+        new CvatExport(1, new PolygonLoss()).write(video, tracks, labels, all, notes, folder, file);
     }
 }

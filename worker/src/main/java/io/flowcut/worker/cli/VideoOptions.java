@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,9 +45,12 @@ public final class VideoOptions {
             description = "Ignore this area, written like --region. Repeatable.")
     private List<String> ignore = new ArrayList<>();
 
+    @Mixin
+    private ClassOptions classes;
+
     /** The options that stand for settings, as assignments. */
     List<String> settings() {
-        List<String> settings = new ArrayList<>();
+        List<String> settings = new ArrayList<>(classes.settings());
         start.ifPresent(time -> settings.add("footage.start=" + time));
         end.ifPresent(time -> settings.add("footage.end=" + time));
         fps.ifPresent(rate -> settings.add("footage.fps=" + rate));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.workflows.config.Settings;
@@ -182,12 +183,26 @@ public final class ConfigLoader {
                 flatten(source, name + ".", value, given);
             } else if (!value.isNull() || !schema.hasSection(name)) {
                 ConfigKey key = schema.require(name, source);
+                if (value.isArray() && key.section().equals("classes") && key.type() == String.class) {
+                    value = TextNode.valueOf(joined(key, value));
+                }
                 if (!value.isValueNode()) {
                     throw Settings.invalid(key.key(), value, key.expected());
                 }
                 given.put(key.key(), key.parse(value.isNull() ? "" : value.asText()));
             }
         }
+    }
+
+    /** Class names and phrases may be given as a list. */
+    private static String joined(ConfigKey key, JsonNode list) {
+        if (list.valueStream()
+                .anyMatch(entry -> !entry.isTextual()
+                        || entry.asText().isBlank()
+                        || entry.asText().contains(","))) {
+            throw Settings.invalid(key.key(), list, "a list of texts that are not empty and have no comma");
+        }
+        return list.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
     }
 
     private void readEnvironment(Map<String, Object> given) {

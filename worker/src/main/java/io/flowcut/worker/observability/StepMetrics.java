@@ -6,6 +6,7 @@ import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
+import io.flowcut.workflows.video.VideoResult;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.client.ActivityCanceledException;
@@ -113,6 +114,8 @@ final class StepMetrics extends WorkerInterceptorBase {
             stage(objects.stats());
         } else if (result instanceof MatchingResult matching) {
             stage(matching.stats());
+        } else if (result instanceof VideoResult named) {
+            stage(named.stats().get(named.stats().size() - 1));
         } else if (arguments.length == 1 && arguments[0] instanceof ExportRequest export) {
             stage(new StepStats("export", export.video().info().labelled().count(), 0, seconds));
         }

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.dataset.Lettering;
 import io.flowcut.activities.dataset.MaskOverlay;
 import io.flowcut.activities.dataset.PictureSheet;
 import io.flowcut.activities.dataset.correction.Corrections;
+import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.storage.ArtifactStore;
@@ -20,6 +22,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;
@@ -28,7 +31,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -164,13 +169,23 @@ public final class HtmlReport {
             int frame = labelled.frame((2 * i + 1) * labelled.count() / (2 * count));
             RgbImage picture = frames.read(frame);
             MaskOverlay labels = new MaskOverlay(picture.buffered());
+            Map<Rle, String> names = new LinkedHashMap<>();
             for (Track track : tracks.tracks()) {
                 track.masks().stream()
                         .filter(mask -> mask.frame() == frame)
-                        .forEach(
-                                mask -> labels.add(track.id(), mask.mask().resized(picture.width(), picture.height())));
+                        .map(mask -> mask.mask().resized(picture.width(), picture.height()))
+                        .forEach(mask -> {
+                            labels.add(track.id(), mask);
+                            if (track.named() != null && mask.area() > 0) {
+                                names.put(mask, track.className());
+                            }
+                        });
             }
-            sheet.add(labels.paint(), tracks.videoId() + ", frame " + (frame + 1));
+            BufferedImage painted = labels.paint();
+            // Large enough to be read when the sheet has reduced the frame.
+            Lettering letters = new Lettering(Math.max(9, Math.max(picture.height() / 16, picture.width() / 28)));
+            names.forEach((mask, name) -> letters.label(painted, name, mask.box()));
+            sheet.add(painted, tracks.videoId() + ", frame " + (frame + 1));
         }
     }
 

@@ -1,8 +1,10 @@
 package io.flowcut.worker.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
+import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.Footage;
 import java.util.Collections;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a labelling run was and did: the content of {@code run.json}. It holds no credentials; the configuration is the
@@ -23,6 +26,7 @@ import java.util.stream.StreamSupport;
  * @param startedAt when this run started, ISO 8601 in UTC
  * @param seconds wall-clock time of this run
  * @param framesPerSecond labelled frames over {@code seconds}; frames of reused steps count too
+ * @param classes what named the tracks, and how many each class has; null where they were not named
  * @param steps what each step did over all videos, in the order of the pipeline
  * @param gpu what it took of the workers that poll the GPU queue
  * @param models the models that the labels were computed with; empty where no step uses one
@@ -41,6 +45,7 @@ public record RunSummary(
         double seconds,
         double framesPerSecond,
         Counts counts,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ClassCounts classes,
         Digests digests,
         List<Model> models,
         List<Step> steps,
@@ -74,6 +79,7 @@ public record RunSummary(
                 seconds,
                 framesPerSecond,
                 counts,
+                classes,
                 digests,
                 models,
                 steps,

@@ -95,6 +95,9 @@ final class VideoSection {
             if (classes.containsKey(track.id())) {
                 out.writeStringField("checked", classes.get(track.id()));
             }
+            if (track.named() != null) {
+                out.writeObjectField("named", track.named());
+            }
             out.writeArrayFieldStart("seen");
             for (TrackMask mask : track.masks()) {
                 out.writeStartArray();

@@ -53,6 +53,10 @@ final class RequestActivitiesImpl implements RequestActivities {
                     .pipeline();
             asked.inputs().forEach(RequestActivitiesImpl::place);
             config.footage().masks().forEach(RequestActivitiesImpl::place);
+            config.classes().file().ifPresent(RequestActivitiesImpl::place);
+            if (!config.classes().examples().isEmpty()) {
+                place(config.classes().examples());
+            }
             place(asked.output());
             return labels.open(asked, config, run(context.getInfo()), knowsAttributes(context), progress::finished);
         });

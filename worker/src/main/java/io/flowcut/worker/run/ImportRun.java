@@ -141,8 +141,9 @@ public final class ImportRun {
             });
         }
 
-        Report run(CvatImport file, Optional<String> wanted) {
+        Report run(CvatImport given, Optional<String> wanted) {
             FlowCutConfig settings = settings();
+            CvatImport file = settings.pipeline().classes().enabled() ? given.ofNamedTracks() : given;
             CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri());
             Map<String, VideoResult> videos = new TreeMap<>();
             new Outcomes(store)

@@ -72,7 +72,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
                 name,
                 request.manifest(),
                 request.videos(),
-                config,
+                request.config(),
                 job.staging().uri(),
                 request.searchAttributes(),
                 Optional.empty()));
@@ -112,12 +112,14 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         return request;
     }
 
-    /** The request for videos that were found, whose manifest goes to the store. */
+    /** The request for videos that were found, whose manifest and classes go to the store. */
     DatasetRequest request(
             Storage storage, List<VideoSource> videos, PipelineConfig config, String output, boolean attributes) {
+        PipelineConfig withClasses = JobClasses.read(config, storage);
         try (ArtifactSink sink = storage.artifacts().create("application/jsonl")) {
             videos.forEach(video -> sink.write(line(video)));
-            return new DatasetRequest(name, sink.commit(), videos.size(), config, output, attributes, Optional.empty());
+            return new DatasetRequest(
+                    name, sink.commit(), videos.size(), withClasses, output, attributes, Optional.empty());
         }
     }
 

@@ -42,24 +42,18 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
                 output.place().resolve(OutputNames.STAGING).resolve(run).uri();
         DatasetRequest request = job.request(storage, pipeline, staging, attributes, progress, found -> {
             if (!asked.replace()) {
-                LabelJob.check(output, storage, asGiven(asked, found, output));
+                LabelJob.check(output, storage, asGiven(asked, pipeline, found.name(), output));
             }
         });
-        DatasetRequest given = asGiven(asked, request, output);
+        DatasetRequest given = asGiven(asked, pipeline, request.name(), output);
         return new OpenedLabels(request, output.uri(), WorkflowIds.dataset(given), started.toEpochMilli());
     }
 
-    /** What tells a request from others: the inputs by their names, for a folder may hold more videos every night. */
-    private static DatasetRequest asGiven(LabelRequest asked, DatasetRequest found, JobOutput output) {
+    /** What tells a request from others: the inputs by their names, for a folder may hold more videos or examples every night. */
+    private static DatasetRequest asGiven(LabelRequest asked, PipelineConfig pipeline, String name, JobOutput output) {
         String inputs = Sha256.of(String.join("\n", asked.inputs()).getBytes(StandardCharsets.UTF_8));
         return new DatasetRequest(
-                found.name(),
-                new ArtifactRef("", "", inputs, 0),
-                0,
-                found.config(),
-                output.uri(),
-                false,
-                Optional.empty());
+                name, new ArtifactRef("", "", inputs, 0), 0, pipeline, output.uri(), false, Optional.empty());
     }
 
     /** Brings finished labels to their place, and writes run.json and the report; after a failure at any point it can be called again. */

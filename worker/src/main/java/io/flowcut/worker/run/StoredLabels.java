@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.RunManifest;
-import io.flowcut.activities.dataset.StoredPages;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
@@ -13,9 +12,7 @@ import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.KnownVideos;
 import io.flowcut.activities.video.MovedVideos;
 import io.flowcut.workflows.ArtifactRef;
-import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
@@ -132,21 +129,7 @@ final class StoredLabels {
 
     /** The same outcomes, with the videos at the places where they lie now. */
     private ArtifactRef present(ArtifactRef recorded, MovedVideos places) {
-        Outcomes outcomes = new Outcomes(store);
-        ArtifactRef present = recorded;
-        List<VideoOutcome> moved = new ArrayList<>();
-        for (Iterator<VideoOutcome> all = outcomes.from(0, recorded).iterator(); all.hasNext(); ) {
-            VideoOutcome outcome = all.next();
-            outcome.result()
-                    .flatMap(video -> moved(video, places))
-                    .ifPresent(video ->
-                            moved.add(new VideoOutcome(outcome.position(), Optional.of(video), Optional.empty())));
-            if (moved.size() == StoredPages.SIZE || (!all.hasNext() && !moved.isEmpty())) {
-                present = outcomes.append(new OutcomesRequest(Optional.of(present), moved));
-                moved.clear();
-            }
-        }
-        return present;
+        return new Outcomes(store).replace(recorded, video -> moved(video, places));
     }
 
     private static Optional<VideoResult> moved(VideoResult video, MovedVideos places) {
@@ -164,6 +147,7 @@ final class StoredLabels {
                 video.trackCount(),
                 video.segmentCount(),
                 video.stats(),
-                video.shots()));
+                video.shots(),
+                video.naming()));
     }
 }

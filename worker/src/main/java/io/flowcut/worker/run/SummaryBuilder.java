@@ -70,6 +70,7 @@ final class SummaryBuilder {
                         result.masks(),
                         result.tracks(),
                         result.segments()),
+                result.classes().orElse(null),
                 new Digests(
                         inputsDigest(labelled),
                         outputs.digest(OutputNames.ANNOTATIONS),
@@ -92,12 +93,15 @@ final class SummaryBuilder {
         // Fewer masks than that cannot be in half of the frames.
         if (2 * result.masks() < result.frames()) {
             warnings.add("most frames have no mask (" + result.masks() + " masks in " + result.frames() + " frames); "
-                    + likelyCause());
+                    + likelyCause(result));
         }
         return warnings;
     }
 
-    private String likelyCause() {
+    private String likelyCause(DatasetResult result) {
+        if (result.classes().filter(classes -> classes.leftOut() > 0).isPresent()) {
+            return "tracks that are none of the classes were left out, which classes.keepUnnamed=true keeps";
+        }
         if (config.pipeline().prediction().named()) {
             return "the model does not know such objects, or prediction.minScore is too high";
         }

@@ -1,6 +1,9 @@
 package io.flowcut.worker.service;
 
 import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
+import io.flowcut.activities.classes.Encoder;
+import io.flowcut.activities.classes.ShippedEncoder;
+import io.flowcut.activities.classes.SiglipEncoder;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.LabelFiles;
 import io.flowcut.activities.features.NetworkFeatures;
@@ -11,6 +14,7 @@ import io.flowcut.activities.foreground.ObjectnessNetwork;
 import io.flowcut.activities.instances.sam.SamRefiner;
 import io.flowcut.activities.label.ChunkActivitiesImpl;
 import io.flowcut.activities.label.ChunkKeys;
+import io.flowcut.activities.label.ClassActivitiesImpl;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
 import io.flowcut.activities.label.VideoActivitiesImpl;
 import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
@@ -41,8 +45,10 @@ import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.VideoInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,7 +98,8 @@ public class StandardPipeline implements Pipeline {
         ChunkKeys.Methods methods = methods(runtime, storage);
         FrameWorkers workers = FrameWorkers.of(
                 Runtime.getRuntime().availableProcessors(), config.worker().memoryBytes());
-        List<Object> activities = new ArrayList<>(activities(storage, methods, workers));
+        Function<ClassesConfig, Encoder> encoders = encoders(runtime);
+        List<Object> activities = new ArrayList<>(activities(storage, methods, encoders, workers));
         activities.addAll(trainingActivities(storage, trainingBackend(storage, models, methods.objectness())));
         return new Steps() {
             @Override
@@ -108,6 +115,9 @@ public class StandardPipeline implements Pipeline {
             @Override
             public void check(PipelineConfig run) {
                 checkModels(run, runtime, methods.trained());
+                if (run.classes().enabled()) {
+                    checkEncoder(encoders.apply(run.classes()), runtime);
+                }
             }
 
             @Override
@@ -127,6 +137,12 @@ public class StandardPipeline implements Pipeline {
                 objectness,
                 new FusionNetwork(runtime),
                 new TrainedModels(runtime, this::loadModel, objectness, storage));
+    }
+
+    /** What embeds tracks, to name them. */
+    protected Function<ClassesConfig, Encoder> encoders(ModelRuntime runtime) {
+        Encoder shipped = new ShippedEncoder(runtime);
+        return classes -> classes.byText() ? new SiglipEncoder(runtime, classes.model()) : shipped;
     }
 
     /** Checks that the models of a run are there and that their engines have a device, and logs what will run where. */
@@ -150,7 +166,20 @@ public class StandardPipeline implements Pipeline {
         }
     }
 
-    private static List<Object> activities(Storage storage, ChunkKeys.Methods methods, FrameWorkers workers) {
+    /** The digest of its weights takes seconds, and is checked only when they are loaded: stored embeddings need none. */
+    private static void checkEncoder(Encoder encoder, ModelRuntime runtime) {
+        try (encoder) {
+            ModelUse model = encoder.model();
+            LoggerFactory.getLogger(StandardPipeline.class)
+                    .info("classes: {} on {}", model.name(), runtime.describe(model.engine()));
+        }
+    }
+
+    private static List<Object> activities(
+            Storage storage,
+            ChunkKeys.Methods methods,
+            Function<ClassesConfig, Encoder> encoders,
+            FrameWorkers workers) {
         ArtifactStore store = storage.artifacts();
         FrameRunner runner = new FrameRunner(workers);
         Function<VideoInfo, FrameSource> videos = new RecentFrames(videos(storage), RECENT_FRAMES)::open;
@@ -158,6 +187,7 @@ public class StandardPipeline implements Pipeline {
         return List.of(
                 new ChunkActivitiesImpl(store, storage.scratch(), runner, videos, methods),
                 new VideoActivitiesImpl(new VideoProber(storage), store, runner, videos, methods),
+                new ClassActivitiesImpl(store, videos, encoders),
                 new DatasetActivitiesImpl(store, FrameNames.fromSource(videos), storage.files()),
                 new AssemblyActivitiesImpl(store, LabelFiles.of(storage.files()), storage.files()));
     }

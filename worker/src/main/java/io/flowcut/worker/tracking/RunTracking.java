@@ -29,6 +29,7 @@ import io.flowcut.worker.run.JobStatus;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.assembly.AssemblyResult;
+import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -268,6 +269,9 @@ public final class RunTracking {
                     model.name() + " " + model.engine() + " " + model.precision() + " " + model.sha256(),
                     (one, other) -> one + ", " + other);
         }
+        if (summary.classes() != null) {
+            tags.put("flowcut.namedBy", summary.classes().namedBy());
+        }
         tags.put("flowcut.state", summary.state());
         tags.put("flowcut.version", summary.versions().flowcut());
         tags.put("mlflow.source.git.commit", summary.versions().git());
@@ -306,6 +310,16 @@ public final class RunTracking {
         metrics.put("seconds", summary.seconds());
         metrics.put("framesPerSecond", summary.framesPerSecond());
         metrics(metrics, summary.gpu(), 1);
+        ClassCounts classes = summary.classes();
+        if (classes != null) {
+            metrics.put("tracksLeftOut", (double) classes.leftOut());
+            int number = 0;
+            for (Map.Entry<String, Long> one : classes.tracks().entrySet()) {
+                // MLflow takes few characters in a key, and may make a file name of it; the number keeps keys apart.
+                metrics.put("classes/" + ++number + "-" + one.getKey().replaceAll("[^A-Za-z0-9_-]", "_"), (double)
+                        one.getValue());
+            }
+        }
         for (RunSummary.Step step : summary.steps()) {
             metrics.put("steps/" + step.step() + "/seconds", step.seconds());
             metrics.put("steps/" + step.step() + "/computed", (double) step.computed());

@@ -35,6 +35,7 @@
   const css = (index) => `rgb(${colour(index).join(",")})`;
 
   // ---- what the run was
+  if (run.classes) byId("tracks").classList.add("named");
   document.title = `FlowCut ${run.name}`;
   byId("name").textContent = run.name;
   byId("subtitle").textContent =
@@ -46,6 +47,17 @@
     const card = element("div", undefined, "card");
     card.append(element("b", count(value)), element("span", label));
     byId("cards").append(card);
+  }
+  if (run.classes) {
+    byId("classes").hidden = false;
+    const left = run.classes.leftOut;
+    byId("classes").querySelector("p").textContent = `Named by ${run.classes.namedBy}.` +
+      (left ? ` ${count(left)} ${left === 1 ? "track was" : "tracks were"} none of the classes, and left out.` : "");
+    for (const [name, tracks] of Object.entries(run.classes.tracks)) {
+      const chip = element("li", `${name} `);
+      chip.append(element("b", count(tracks)));
+      byId("classes").querySelector("ul").append(chip);
+    }
   }
   const notes = [...run.warnings, ...run.failures.map((f) => `skipped ${f.videoId} (${f.errorType}): ${f.message}`),
     ...data.notes];
@@ -166,7 +178,8 @@
       context.putImageData(image, 0, 0);
       if (byId("labels").checked) {
         for (const [track, mask] of masks) {
-          drawLabel(mask, `${video.tracks[track].id}`, colour(track), video.width, video.height);
+          const { id, named } = video.tracks[track];
+          drawLabel(mask, named ? `${id} ${named.name}` : `${id}`, colour(track), video.width, video.height);
         }
       }
     };
@@ -222,6 +235,11 @@
       swatch.style.background = css(i);
       name.append(swatch, `track ${track.id} · ${track.score.toFixed(2)}`,
         element("span", ` · ${track.seen.length} ${track.seen.length === 1 ? "frame" : "frames"}`, "length"));
+      if (track.named?.score !== undefined) {
+        const named = element("b", ` ${track.named.name} ${track.named.score.toFixed(2)}`);
+        named.title = "the class, and how sure the model is of it";
+        name.append(named);
+      }
       if (track.checked) {
         const checked = element("span", track.checked === "object" ? " ✓" : ` ✓ ${track.checked}`, "checked");
         checked.title = "checked by a person";

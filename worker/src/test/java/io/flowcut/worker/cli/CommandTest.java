@@ -8,6 +8,7 @@ import io.flowcut.activities.dataset.PalettePng;
 import io.flowcut.activities.mask.LabelMap;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.worker.FlowCut;
+import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,6 +25,7 @@ abstract class CommandTest {
     final StringWriter out = new StringWriter();
     final StringWriter err = new StringWriter();
     Map<String, String> environment = Map.of();
+    Pipeline pipeline = new StandardPipeline(Map.of());
 
     @TempDir
     Path folder;
@@ -31,7 +33,7 @@ abstract class CommandTest {
     /** The exit code of a command line. */
     final int run(String... arguments) {
         Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err), false);
-        return new FlowCut(terminal, environment, new StandardPipeline(Map.of())).run(arguments);
+        return new FlowCut(terminal, environment, pipeline).run(arguments);
     }
 
     /** Runs a command line that must succeed. */

@@ -36,6 +36,7 @@ class RunTrackingTest {
             12.5,
             3.2,
             new Counts(2, 0, 40, 60, 3, 70),
+            null,
             new RunSummary.Digests(DIGEST, DIGEST, DIGEST, DIGEST),
             List.of(new RunSummary.Model("flow", "raft-large", DIGEST, "PyTorch", "fp32", false)),
             List.of(new RunSummary.Step("flow", 40, 0, 3.5)),

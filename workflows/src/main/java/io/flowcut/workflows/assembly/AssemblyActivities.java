@@ -3,8 +3,10 @@ package io.flowcut.workflows.assembly;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.config.ClassNames;
 import io.temporal.activity.ActivityInterface;
 import io.temporal.activity.ActivityMethod;
+import java.util.Comparator;
 import java.util.List;
 
 /** Selecting segments and writing the training dataset. */
@@ -20,11 +22,19 @@ public interface AssemblyActivities {
      * @param index the videos and where their segments stand, JSON lines
      * @param dropped what the filters took
      * @param warnings what the user should know, at most a few lines
+     * @param classes those of the label output, in the order of their numbers
      */
     record SegmentSelection(
-            String labels, ArtifactRef segments, ArtifactRef index, Dropped dropped, List<String> warnings) {
+            String labels,
+            ArtifactRef segments,
+            ArtifactRef index,
+            Dropped dropped,
+            List<String> warnings,
+            List<String> classes) {
         public SegmentSelection {
             warnings = List.copyOf(warnings);
+            // Earlier releases wrote none.
+            classes = classes == null ? List.of(ClassNames.NONE) : List.copyOf(classes);
         }
     }
 
@@ -32,6 +42,18 @@ public interface AssemblyActivities {
     record WriteRequest(String name, List<SegmentSelection> selections, AssemblyConfig config, String output) {
         public WriteRequest {
             selections = List.copyOf(selections);
+        }
+
+        /** The classes of all selections. The longest list gives the numbers, in whichever order the selections were named. */
+        public List<String> classes() {
+            return selections.stream()
+                    .map(SegmentSelection::classes)
+                    .sorted(Comparator.<List<String>>comparingInt(names -> -names.size())
+                            .thenComparing(names -> names.contains(ClassNames.NONE))
+                            .thenComparing(List::toString))
+                    .flatMap(List::stream)
+                    .distinct()
+                    .toList();
         }
     }
 

@@ -11,7 +11,8 @@ public record PipelineConfig(
         PredictionConfig prediction,
         DatasetConfig dataset,
         OutlineConfig outline,
-        FootageConfig footage) {
+        FootageConfig footage,
+        ClassesConfig classes) {
     /** What {@link #labelledBy} says of the labels of a trained model. */
     public static final String MODEL = "model";
 
@@ -25,12 +26,14 @@ public record PipelineConfig(
             PredictionConfig.DEFAULT,
             DatasetConfig.DEFAULT,
             OutlineConfig.DEFAULT,
-            FootageConfig.DEFAULT);
+            FootageConfig.DEFAULT,
+            ClassesConfig.DEFAULT);
 
     public PipelineConfig {
         // In histories of earlier programs it is missing.
         outline = outline == null ? OutlineConfig.DEFAULT : outline;
         footage = footage == null ? FootageConfig.DEFAULT : footage;
+        classes = classes == null ? ClassesConfig.DEFAULT : classes;
     }
 
     /** What the same request meant while {@code matching.minTrackScore} had the default 0: a nightly job keeps its folder over the upgrade. */
@@ -45,7 +48,8 @@ public record PipelineConfig(
                 matching.minTrackFrames(),
                 matching.minMaskScore(),
                 0);
-        return new PipelineConfig(chunk, flow, features, ncut, crf, before, prediction, dataset, outline, footage);
+        return new PipelineConfig(
+                chunk, flow, features, ncut, crf, before, prediction, dataset, outline, footage, classes);
     }
 
     /** Settings with the outlines that are the default. */
@@ -69,6 +73,27 @@ public record PipelineConfig(
                 dataset,
                 OutlineConfig.DEFAULT,
                 FootageConfig.DEFAULT);
+    }
+
+    /** Settings that name no tracks. */
+    public PipelineConfig(
+            ChunkConfig chunk,
+            FlowConfig flow,
+            FeaturesConfig features,
+            NcutConfig ncut,
+            CrfConfig crf,
+            MatchingConfig matching,
+            PredictionConfig prediction,
+            DatasetConfig dataset,
+            OutlineConfig outline,
+            FootageConfig footage) {
+        this(chunk, flow, features, ncut, crf, matching, prediction, dataset, outline, footage, ClassesConfig.DEFAULT);
+    }
+
+    /** The same with another way to name tracks. */
+    public PipelineConfig with(ClassesConfig other) {
+        return new PipelineConfig(
+                chunk, flow, features, ncut, crf, matching, prediction, dataset, outline, footage, other);
     }
 
     /** How the objects are found, and by which steps. */

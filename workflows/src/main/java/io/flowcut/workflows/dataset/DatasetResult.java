@@ -1,9 +1,11 @@
 package io.flowcut.workflows.dataset;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.StepStats;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Result of labelling a dataset.
@@ -12,6 +14,7 @@ import java.util.List;
  * @param digest SHA-256 over annotations.json and segments.json
  * @param failures the first 100 failed videos
  * @param stats sum over all videos, a step each
+ * @param classes empty where tracks were not named
  */
 public record DatasetResult(
         ArtifactRef outcomes,
@@ -24,10 +27,40 @@ public record DatasetResult(
         long segments,
         List<FailedVideo> failures,
         List<StepStats> stats,
-        List<String> warnings) {
+        List<String> warnings,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClassCounts> classes) {
     public DatasetResult {
         failures = List.copyOf(failures);
         stats = List.copyOf(stats);
         warnings = List.copyOf(warnings);
+        classes = classes == null ? Optional.empty() : classes;
+    }
+
+    /** Of a dataset whose tracks are not named. */
+    public DatasetResult(
+            ArtifactRef outcomes,
+            String digest,
+            int videos,
+            int failedVideos,
+            long frames,
+            long masks,
+            long tracks,
+            long segments,
+            List<FailedVideo> failures,
+            List<StepStats> stats,
+            List<String> warnings) {
+        this(
+                outcomes,
+                digest,
+                videos,
+                failedVideos,
+                frames,
+                masks,
+                tracks,
+                segments,
+                failures,
+                stats,
+                warnings,
+                Optional.empty());
     }
 }

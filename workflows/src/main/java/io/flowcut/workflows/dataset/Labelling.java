@@ -18,6 +18,7 @@ import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.error.RetryPolicy;
+import io.flowcut.workflows.video.ClassActivities;
 import io.flowcut.workflows.video.VideoEnd;
 import io.flowcut.workflows.video.VideoInfo;
 import io.temporal.activity.ActivityCancellationType;
@@ -98,7 +99,7 @@ public abstract class Labelling<R> implements LabellingControls {
 
     private DatasetResult label(DatasetRequest request) {
         ActivityStubs<DatasetActivities> activities =
-                activities(request.config().chunk());
+                activities(DatasetActivities.class, request.config().chunk());
         total = request.videos();
         left = total;
         request.resumeFrom().ifPresent(this::restore);
@@ -124,14 +125,20 @@ public abstract class Labelling<R> implements LabellingControls {
                     .to("Record that there is no video")
                     .recordOutcomes(new OutcomesRequest(Optional.empty(), List.of())));
         }
+        if (request.config().classes().clusters() > 0) {
+            outcomes = Optional.of(
+                    activities(ClassActivities.class, request.config().chunk())
+                            .to("Cluster the tracks of all videos")
+                            .clusterTracks(new ClassActivities.ClusterRequest(outcomes.get(), request.config())));
+        }
         return activities
                 .to("Write annotations.json and segments.json")
                 .assemble(new AssembleRequest(request.name(), outcomes.get(), request.config(), request.output()));
     }
 
-    private static ActivityStubs<DatasetActivities> activities(ChunkConfig chunk) {
+    private static <A> ActivityStubs<A> activities(Class<A> type, ChunkConfig chunk) {
         return new ActivityStubs<>(
-                DatasetActivities.class,
+                type,
                 ActivityOptions.newBuilder()
                         .setTaskQueue(TaskQueues.CPU)
                         .setStartToCloseTimeout(Duration.ofHours(12))

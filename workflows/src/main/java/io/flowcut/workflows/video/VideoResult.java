@@ -1,12 +1,16 @@
 package io.flowcut.workflows.video;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Result of labelling one video: references and counts, never pixels.
  *
  * @param shots the first frame of each shot, where shots were looked for
+ * @param naming empty where tracks were not named
  */
 public record VideoResult(
         VideoInfo info,
@@ -17,10 +21,26 @@ public record VideoResult(
         int trackCount,
         int segmentCount,
         List<StepStats> stats,
-        List<Integer> shots) {
+        List<Integer> shots,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming) {
     public VideoResult {
         stats = List.copyOf(stats);
         shots = List.copyOf(shots);
+        naming = naming == null ? Optional.empty() : naming;
+    }
+
+    /** Of a video whose tracks are not named. */
+    public VideoResult(
+            VideoInfo info,
+            ArtifactRef chunks,
+            ArtifactRef tracks,
+            ArtifactRef segments,
+            int maskCount,
+            int trackCount,
+            int segmentCount,
+            List<StepStats> stats,
+            List<Integer> shots) {
+        this(info, chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, shots, Optional.empty());
     }
 
     /** Of a video that is taken as one shot. */
@@ -34,5 +54,11 @@ public record VideoResult(
             int segmentCount,
             List<StepStats> stats) {
         this(info, chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, List.of(0));
+    }
+
+    /** The same after one more step. */
+    public VideoResult after(StepStats step) {
+        List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();
+        return new VideoResult(info, chunks, tracks, segments, maskCount, trackCount, segmentCount, all, shots, naming);
     }
 }

@@ -35,6 +35,12 @@ final class VideoStubs {
                 common.toBuilder().setTaskQueue(TaskQueues.CPU).build());
     }
 
+    /** Any worker of the queue. A lost one costs only the tracks that it had not stored. */
+    ActivityStubs<ClassActivities> classes(String queue) {
+        return new ActivityStubs<>(
+                ClassActivities.class, common.toBuilder().setTaskQueue(queue).build());
+    }
+
     /** Any host that polls the queue, for masks by SAM. */
     ActivityStubs<VideoActivities> outlining(String queue) {
         return new ActivityStubs<>(VideoActivities.class, onHost(queue).build());

@@ -13,6 +13,7 @@ import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.video.ClassActivities.NamingRequest;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.TemporalFailure;
@@ -28,7 +29,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Probe, chunks and matching of one video; continues as new before its history grows long. */
+/** Probe, chunks, matching and naming of one video; continues as new before its history grows long. */
 public final class VideoWorkflowImpl implements VideoWorkflow {
     /** How often a video begins again because stored objects were lost; more of that is a store to be mended. */
     private static final int MOST_RESTARTS = 10;
@@ -152,7 +153,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         MatchingResult matching = stubs.video().to("Match masks into tracks").matchMasks(all);
         List<StepStats> stats = new ArrayList<>(state.stats());
         stats.add(matching.stats());
-        return new VideoResult(
+        VideoResult matched = new VideoResult(
                 info,
                 matching.chunks(),
                 matching.tracks(),
@@ -162,6 +163,22 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                 matching.segmentCount(),
                 stats,
                 state.shots());
+        return config.classes().enabled() ? name(matched, config, stubs) : matched;
+    }
+
+    private VideoResult name(VideoResult video, PipelineConfig config, VideoStubs stubs) {
+        status.stage("classes");
+        status.awaitRunning();
+        ActivityStubs<ClassActivities> cpu = stubs.classes(TaskQueues.CPU);
+        NamingRequest request = new NamingRequest(video, config);
+        int reused = video.trackCount() > 0 ? video.info().view().frames() : 0;
+        StepStats embedded = cpu.to("Look up the embeddings of the tracks").hasEmbeddings(request)
+                ? new StepStats(ClassActivities.EMBEDDINGS, 0, reused, 0)
+                : stubs.classes(config.classes().byText() ? TaskQueues.GPU : TaskQueues.CPU)
+                        .to("Embed the tracks and the classes")
+                        .embedTracks(request);
+        status.awaitRunning();
+        return cpu.to("Name the tracks").nameTracks(new NamingRequest(video.after(embedded), config));
     }
 
     private VideoCheckpoint refine(VideoRequest request, VideoCheckpoint from, VideoStubs stubs) {

@@ -64,7 +64,9 @@ public final class LabellingWorkers {
         cpu.registerActivitiesImplementations(steps);
         cpu.registerActivitiesImplementations(more);
         for (String queue : List.of(TaskQueues.GPU, TaskQueues.ON_DEMAND, FakeSteps.HOST)) {
-            environment.newWorker(queue, options).registerActivitiesImplementations(steps);
+            Worker worker = environment.newWorker(queue, options);
+            worker.registerActivitiesImplementations(steps);
+            worker.registerActivitiesImplementations(more);
         }
         environment.start();
         return new LabellingWorkers(environment);

@@ -40,6 +40,11 @@ public final class DatasetPart implements LabelledDataset {
     }
 
     @Override
+    public Optional<String> namedBy() {
+        return all.namedBy().filter(model -> classes);
+    }
+
+    @Override
     public List<LabelledVideo> videos() {
         return single.map(video ->
                         List.of(new LabelledVideo(0, video.name(), video.width(), video.height(), video.frames())))

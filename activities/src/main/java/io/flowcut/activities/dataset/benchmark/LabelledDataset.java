@@ -5,8 +5,11 @@ import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -37,6 +40,23 @@ public interface LabelledDataset {
     /** Kinds of objects; a single one where the dataset tells none apart. */
     default List<VisFile.Category> categories() {
         return List.of(VisFile.FOREGROUND);
+    }
+
+    /** The name of each category by its id; empty where the dataset tells no kinds apart. */
+    default Map<Integer, String> classNames() {
+        return categories().equals(List.of(VisFile.FOREGROUND))
+                ? Map.of()
+                : categories().stream().collect(Collectors.toMap(VisFile.Category::id, VisFile.Category::name));
+    }
+
+    /** The model that gave the tracks their classes, where FlowCut named them. */
+    default Optional<String> namedBy() {
+        return Optional.empty();
+    }
+
+    /** The ids of the tracks of a video whose class a person gave in FlowCut's labels. */
+    default Set<Long> namedByPeople(LabelledVideo video) {
+        return Set.of();
     }
 
     /** All videos, in order. */

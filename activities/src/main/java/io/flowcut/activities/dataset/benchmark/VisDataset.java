@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** A YouTube-VIS file, with the pictures beside it if they are there. */
 final class VisDataset implements LabelledDataset {
@@ -58,6 +59,20 @@ final class VisDataset implements LabelledDataset {
     @Override
     public List<VisFile.Category> categories() {
         return List.copyOf(file.categories().values());
+    }
+
+    @Override
+    public Optional<String> namedBy() {
+        return file.namedBy();
+    }
+
+    @Override
+    public Set<Long> namedByPeople(LabelledVideo video) {
+        return entries.get(video.index()).stream()
+                .flatMap(part -> annotations.getOrDefault(part.id(), List.of()).stream())
+                .filter(file::isNamedByPerson)
+                .map(VisFile.Entry::trackId)
+                .collect(Collectors.toSet());
     }
 
     @Override

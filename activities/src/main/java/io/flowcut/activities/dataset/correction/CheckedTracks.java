@@ -6,15 +6,12 @@ import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CorrectionFile.Video;
 import io.flowcut.activities.dataset.correction.Corrections.CheckedTrack;
-import io.flowcut.activities.matching.SegmentBuilder;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
@@ -175,9 +172,23 @@ public final class CheckedTracks {
 
     /** All classes in the order of their numbers; those that no label list had come last, in alphabetical order. */
     public List<String> classes() {
+        return classes.and(used()).classes();
+    }
+
+    /** The classes of a run that names tracks: the user's list, then others that people gave tracks, and last "object" if a track may lack one. */
+    public List<String> classesAfter(List<String> listed, boolean keepsUnnamed) {
+        Set<String> used = used();
+        boolean unnamed = used.remove(Corrections.OBJECT) || keepsUnnamed;
+        return new ClassList(listed)
+                .and(used)
+                .and(unnamed ? ClassList.NONE.classes() : List.of())
+                .classes();
+    }
+
+    private Set<String> used() {
         Set<String> used = new TreeSet<>();
         stored.values().forEach(file -> used.addAll(file.classes()));
-        return classes.and(used).classes();
+        return used;
     }
 
     /**
@@ -209,21 +220,7 @@ public final class CheckedTracks {
                     OutputNames.CHECKED, "the corrections of " + id + " have masks that are not of its size or length");
         }
         List<Track> tracks = corrections.apply(VideoTracks.read(store, video).tracks());
-        try (JsonLines segments = new JsonLines(store)) {
-            VideoTracks all = new VideoTracks(id, info.frames(), info.width(), info.height(), tracks);
-            int masks = SegmentBuilder.build(all, View.of(info, store), video.shots(), matching, segments::write);
-            int count = segments.count();
-            return new VideoResult(
-                    info,
-                    video.chunks(),
-                    JsonLines.store(store, tracks),
-                    segments.commit(),
-                    masks,
-                    tracks.size(),
-                    count,
-                    video.stats(),
-                    video.shots());
-        }
+        return VideoTracks.replace(store, video, tracks, matching, video.naming());
     }
 
     /** The outcomes of a dataset with the checked tracks in them. */

@@ -3,8 +3,10 @@ package io.flowcut.activities.dataset.correction;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackClass;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
  */
 public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> removed, Set<String> left) {
     /** What FlowCut's own tracks are called, and those that people gave no class. */
-    public static final String OBJECT = "object";
+    public static final String OBJECT = ClassNames.NONE;
 
     public static final Corrections NONE = new Corrections(List.of(), List.of(), Set.of());
 
@@ -89,8 +91,8 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
 
     /** Puts the checked tracks in the place of what a labelling found of the same objects. */
     public List<Track> merge(List<Track> found) {
-        List<Track> all =
-                new ArrayList<>(tracks.stream().map(CheckedTrack::track).toList());
+        List<Track> all = new ArrayList<>(
+                tracks.stream().map(checked -> named(checked, found)).toList());
         Set<Integer> ids = new HashSet<>(all.stream().map(Track::id).toList());
         List<Track> homeless = new ArrayList<>();
         for (Track track : found) {
@@ -103,10 +105,23 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
             while (!ids.add(free)) {
                 free++;
             }
-            all.add(new Track(free, track.score(), track.masks()));
+            all.add(new Track(free, track.score(), track.masks(), track.named()));
         }
         all.sort((a, b) -> Integer.compare(a.id(), b.id()));
         return all;
+    }
+
+    /** A person's name always wins. Where they gave none, the track has the class that was found for the same object. */
+    private static Track named(CheckedTrack checked, List<Track> found) {
+        Track track = checked.track();
+        TrackClass named = checked.category().equals(OBJECT)
+                ? found.stream()
+                        .filter(other -> other.named() != null && isSame(other.masks(), track.masks()))
+                        .findFirst()
+                        .map(Track::named)
+                        .orElse(null)
+                : new TrackClass(checked.category(), null);
+        return new Track(track.id(), track.score(), track.masks(), named);
     }
 
     /** What is seen of merged tracks; one that is hidden in all its frames is left out. */
@@ -136,7 +151,7 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
                     .filter(mask -> mask.mask().area() > 0)
                     .toList();
             if (!masks.isEmpty()) {
-                visible.add(new Track(track.id(), track.score(), masks));
+                visible.add(new Track(track.id(), track.score(), masks, track.named()));
             }
         }
         return visible;

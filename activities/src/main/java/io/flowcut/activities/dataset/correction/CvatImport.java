@@ -10,6 +10,7 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
 /** Finds out what a person changed in tracks that {@link CvatExport} wrote. */
 public final class CvatImport {
     /** What review calls tracks that a person should look at. */
-    public static final String CHECK = "check";
+    public static final String CHECK = ClassNames.CHECK;
 
     /** From this mean IoU on, the tracks of a task are labels of the same video as the present ones. */
     public static final double SAME_VIDEO = 0.5;
@@ -34,6 +35,9 @@ public final class CvatImport {
     private final boolean classes;
     private final boolean approve;
 
+    /** Whether a model named the tracks, so that an export had its names as labels. */
+    private final boolean named;
+
     /**
      * Reads a file.
      *
@@ -42,10 +46,20 @@ public final class CvatImport {
      * @throws FlowCutException of type BadInput that names the place when it cannot be understood
      */
     public CvatImport(Path path, boolean classes, boolean approve) {
+        this(path, CvatFile.read(path), classes, approve, false);
+    }
+
+    private CvatImport(Path path, CvatFile file, boolean classes, boolean approve, boolean named) {
         this.path = path;
+        this.file = file;
         this.classes = classes;
         this.approve = approve;
-        file = CvatFile.read(path);
+        this.named = named;
+    }
+
+    /** The same for tracks that a model named: a label that differs from the model's is a person's, and is always kept. */
+    public CvatImport ofNamedTracks() {
+        return new CvatImport(path, file, classes, approve, true);
     }
 
     /**
@@ -112,7 +126,11 @@ public final class CvatImport {
         List<CvatObject> all = matching.objects();
         List<CvatObject> objects = all.stream()
                 .filter(object -> !(foreign && task.exported() && object.looksUntouched())
-                        || isApproved(category(Optional.of(object.label()), Optional.empty())))
+                        // Of earlier tracks, it is not known which labels were the model's.
+                        || approve
+                        || (!named
+                                && !category(Optional.of(object.label()), Optional.empty())
+                                        .equals(Corrections.OBJECT)))
                 .toList();
         return corrections(matching.process(objects, foreign), known, earlier, all.size() - objects.size());
     }
@@ -133,7 +151,10 @@ public final class CvatImport {
                     before.flatMap(track -> Optional.ofNullable(checkedBefore.get(track.id())));
             String category = category(match.label(), earlierCheck);
             boolean same = before.filter(track -> isSame(track, match.masks())).isPresent();
-            boolean approved = match.label().isPresent() && isApproved(category);
+            boolean renamed = !category.equals(Corrections.OBJECT)
+                    && before.filter(track -> track.className().equals(category))
+                            .isEmpty();
+            boolean approved = match.label().isPresent() && (approve || renamed);
             // Exports put all on layer 0.
             Map<Integer, Integer> layers = match.layers().isEmpty()
                     ? earlierCheck.map(CheckedTrack::layers).orElse(Map.of())
@@ -161,10 +182,6 @@ public final class CvatImport {
         return new Result(changed, corrected, added, deleted, outdated);
     }
 
-    private boolean isApproved(String category) {
-        return approve || !category.equals(Corrections.OBJECT);
-    }
-
     private void requireSameVideo(CvatTask task, VideoTracks video) {
         CvatFrames frames = task.frames(video);
         if (frames.last() >= video.frames()) {
@@ -188,7 +205,8 @@ public final class CvatImport {
     }
 
     private String category(Optional<String> label, Optional<CheckedTrack> earlier) {
-        return label.filter(name -> classes)
+        // Review puts "check" in the place of a track's name.
+        return label.filter(name -> named ? !name.equals(CHECK) : classes)
                 .map(CvatImport::category)
                 .orElseGet(() -> earlier.map(CheckedTrack::category).orElse(Corrections.OBJECT));
     }

@@ -2,6 +2,7 @@ package io.flowcut.activities.dataset.export;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.dataset.LayeredMasks;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.PalettePng;
@@ -9,16 +10,19 @@ import io.flowcut.activities.dataset.SafeNames;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.storage.Json;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
  * DAVIS palette PNGs, {@code VIDEO/FRAME.png} for every labelled frame. Objects get the labels 1, 2 and so on by falling score
  * (of equal ones in the order of the dataset); masks overlap as {@link LayeredMasks} has it. A {@code /} in the name of
- * a video becomes {@code _}.
+ * a video becomes {@code _}. Where tracks have classes, {@code meta.json} gives that of each label, as in YouTube-VOS.
  */
 public final class DavisExport {
     /** The most objects that a palette has room for. */
@@ -41,6 +45,8 @@ public final class DavisExport {
             }
         }
         long objects = 0;
+        Map<Integer, String> classes = dataset.classNames();
+        ObjectNode meta = Json.COMPACT.createObjectNode();
         for (LabelledVideo video : dataset.videos()) {
             List<LabelledTrack> tracks = new ArrayList<>();
             dataset.tracks(video, tracks::add);
@@ -50,6 +56,13 @@ public final class DavisExport {
             tracks.sort(Comparator.comparingDouble(LabelledTrack::score).reversed());
             write(dataset, video, tracks, output);
             objects += tracks.size();
+            ObjectNode labels =
+                    meta.withObjectProperty("videos").putObject(folder(video)).putObject("objects");
+            tracks.forEach(track ->
+                    labels.putObject(String.valueOf(labels.size() + 1)).put("category", classes.get(track.category())));
+        }
+        if (!classes.isEmpty()) {
+            output.write("meta.json", (meta.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8));
         }
         return objects;
     }

@@ -14,6 +14,8 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a dataset as one JSON file. Nothing but one object is in memory. Ids count from 1. */
 public final class JsonExport {
@@ -60,7 +62,15 @@ public final class JsonExport {
     private record Attributes(long trackId) {}
 
     private record Line(
-            String video, int frame, String file, long object, int category, double score, int[] size, String counts) {}
+            String video,
+            int frame,
+            String file,
+            long object,
+            int category,
+            @Nullable String categoryName,
+            double score,
+            int[] size,
+            String counts) {}
 
     /**
      * Writes all of a dataset. The file appears when it is whole.
@@ -87,7 +97,8 @@ public final class JsonExport {
     }
 
     private void youTubeVis(LabelledDataset dataset, JsonGenerator json) throws IOException {
-        try (YouTubeVisWriter writer = new YouTubeVisWriter(json, DESCRIPTION, null, dataset.categories())) {
+        try (YouTubeVisWriter writer =
+                new YouTubeVisWriter(json, DESCRIPTION, null, dataset.namedBy().orElse(null), dataset.categories())) {
             for (LabelledVideo video : dataset.videos()) {
                 writer.video(video.width(), video.height(), dataset.frameNames(video));
             }
@@ -102,7 +113,7 @@ public final class JsonExport {
     }
 
     private void coco(LabelledDataset dataset, JsonGenerator json) throws IOException {
-        YouTubeVisWriter.begin(json, DESCRIPTION, null, dataset.categories());
+        YouTubeVisWriter.begin(json, DESCRIPTION, null, dataset.namedBy().orElse(null), dataset.categories());
         json.writeArrayFieldStart("videos");
         for (LabelledVideo video : dataset.videos()) {
             json.writePOJO(new Video(video.index() + 1, video.name(), video.width(), video.height()));
@@ -150,6 +161,7 @@ public final class JsonExport {
 
     private void lines(LabelledDataset dataset, JsonGenerator json) {
         json.setCodec(YouTubeVisWriter.ELEMENTS);
+        Map<Integer, String> classes = dataset.classNames();
         json.setPrettyPrinter(new MinimalPrettyPrinter("\n"));
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
@@ -162,6 +174,7 @@ public final class JsonExport {
                             names.get(mask.frame()),
                             track.id(),
                             track.category(),
+                            classes.get(track.category()),
                             track.score(),
                             lengths.size(),
                             lengths.counts()));

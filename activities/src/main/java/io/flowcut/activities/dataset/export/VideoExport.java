@@ -6,12 +6,12 @@ import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.storage.WorkFolder;
-import java.awt.Graphics2D;
 import java.awt.image.BufferedImage;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
-/** A video to look at: the frames with coloured masks and the numbers of their tracks. */
+/** A video to look at: the frames with coloured masks and the numbers and classes of their tracks. */
 public final class VideoExport {
     private final DatasetPictures pictures;
 
@@ -22,6 +22,7 @@ public final class VideoExport {
     /** Writes a video as an MP4 file; returns how many objects it shows. */
     public long write(LabelledDataset dataset, LabelledVideo video, OutputFolder output, String file) {
         List<List<SeenObject>> seen = SeenObject.byFrame(dataset, video);
+        Map<Integer, String> classes = dataset.classNames();
         try (WorkFolder work = new WorkFolder()) {
             Path mp4 = work.path().resolve("video.mp4");
             int[] labelled = dataset.labelledFrames(video);
@@ -31,7 +32,7 @@ public final class VideoExport {
                     Mp4Writer writer = new Mp4Writer(
                             mp4, video.width(), video.height(), share * frames.perSecond(), frames.pixelAspect())) {
                 for (int frame : labelled) {
-                    writer.add(paint(frames.read(frame), seen.get(frame)));
+                    writer.add(paint(frames.read(frame), seen.get(frame), classes));
                 }
             }
             output.copy(mp4, file);
@@ -39,23 +40,16 @@ public final class VideoExport {
         return SeenObject.count(seen);
     }
 
-    private static BufferedImage paint(BufferedImage frame, List<SeenObject> objects) {
+    private static BufferedImage paint(BufferedImage frame, List<SeenObject> objects, Map<Integer, String> classes) {
         MaskOverlay overlay = new MaskOverlay(frame);
         objects.forEach(object -> overlay.add((int) object.track().id(), object.mask()));
         BufferedImage painted = overlay.paint();
-        Graphics2D graphics = painted.createGraphics();
         Lettering letters = new Lettering(Math.max(9, painted.getHeight() / 32));
-        int stroke = Math.max(1, letters.height() / 7);
         for (SeenObject object : objects) {
-            // White with a dark line around, in the middle of the box of the mask.
-            String number = Long.toString(object.track().id());
-            int[] box = object.mask().boundingBox();
-            int x = box[0] + (box[2] - letters.width(number)) / 2;
-            int y = box[1] + (box[3] + letters.height()) / 2;
-            letters.draw(graphics, number, x, y, 0, 4 * stroke);
-            letters.draw(graphics, number, x, y, 0xffffff, stroke);
+            String text = object.track().id() + " "
+                    + classes.getOrDefault(object.track().category(), "");
+            letters.label(painted, text.strip(), object.mask().box());
         }
-        graphics.dispose();
         return painted;
     }
 }

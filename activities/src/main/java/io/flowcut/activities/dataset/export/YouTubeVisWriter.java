@@ -12,10 +12,14 @@ import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackClass;
 import io.flowcut.activities.matching.TrackMask;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +37,16 @@ public final class YouTubeVisWriter implements AutoCloseable {
             .build();
 
     private final JsonGenerator json;
+    private final Map<String, Integer> categoryIds = new HashMap<>();
     private boolean inAnnotations;
     private long videos;
     private long annotations;
 
     private record Info(
-            String description, String version, @Nullable String labelledBy) {}
+            String description,
+            String version,
+            @Nullable String labelledBy,
+            @Nullable String namedBy) {}
 
     private record Category(int id, String name, String supercategory) {}
 
@@ -61,6 +69,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
             double score,
             long trackId,
             @Nullable Boolean checked,
+            @Nullable Double classScore,
             int width,
             int height,
             int length,
@@ -83,25 +92,38 @@ public final class YouTubeVisWriter implements AutoCloseable {
      * @param labelledBy how the labels were made
      */
     public YouTubeVisWriter(OutputStream out, String description, String labelledBy) throws IOException {
-        this(new JsonFactory().createGenerator(out), description, labelledBy, List.of(VisFile.FOREGROUND));
+        this(new JsonFactory().createGenerator(out), description, labelledBy, null, List.of(VisFile.FOREGROUND));
     }
 
-    /** Begins a file of any dataset. */
+    /**
+     * Begins a file of any dataset.
+     *
+     * @param namedBy the model that gave the tracks their classes, if one did
+     */
     public YouTubeVisWriter(
-            JsonGenerator json, String description, @Nullable String labelledBy, List<VisFile.Category> categories)
+            JsonGenerator json,
+            String description,
+            @Nullable String labelledBy,
+            @Nullable String namedBy,
+            List<VisFile.Category> categories)
             throws IOException {
         this.json = json;
-        begin(json, description, labelledBy, categories);
+        categories.forEach(category -> categoryIds.putIfAbsent(category.name(), category.id()));
+        begin(json, description, labelledBy, namedBy, categories);
         json.writeArrayFieldStart("videos");
     }
 
     /** Begins an object with what COCO and YouTube-VIS have in common. */
     public static void begin(
-            JsonGenerator json, String description, @Nullable String labelledBy, List<VisFile.Category> categories)
+            JsonGenerator json,
+            String description,
+            @Nullable String labelledBy,
+            @Nullable String namedBy,
+            List<VisFile.Category> categories)
             throws IOException {
         json.setCodec(ELEMENTS);
         json.writeStartObject();
-        json.writePOJOField("info", new Info(description, "1.0", labelledBy));
+        json.writePOJOField("info", new Info(description, "1.0", labelledBy, namedBy));
         json.writePOJOField("licenses", List.of());
         json.writePOJOField(
                 "categories",
@@ -155,7 +177,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
      * @param length number of frames of the video; the frames of the track's masks lie below
      */
     public void annotation(long videoId, int length, Track track) throws IOException {
-        annotation(videoId, length, track, VisFile.FOREGROUND.id(), false);
+        annotation(videoId, length, track, false);
     }
 
     /**
@@ -163,19 +185,34 @@ public final class YouTubeVisWriter implements AutoCloseable {
      *
      * @param checked whether a person checked it
      */
-    public void annotation(long videoId, int length, Track track, int category, boolean checked) throws IOException {
+    public void annotation(long videoId, int length, Track track, boolean checked) throws IOException {
+        int category = Objects.requireNonNull(categoryIds.get(track.className()), track.className());
+        TrackClass named = track.named();
         Rle first = track.masks().get(0).mask();
         LabelledTrack labelled = new LabelledTrack(track.id(), category, track.score(), false, track.masks());
-        annotation(videoId, length, first.width(), first.height(), labelled, checked ? true : null);
+        annotation(
+                videoId,
+                length,
+                first.width(),
+                first.height(),
+                labelled,
+                checked ? true : null,
+                named == null ? null : named.score());
     }
 
     /** Appends an object of any dataset. */
     public void annotation(long videoId, int length, int width, int height, LabelledTrack track) throws IOException {
-        annotation(videoId, length, width, height, track, null);
+        annotation(videoId, length, width, height, track, null, null);
     }
 
     private void annotation(
-            long videoId, int length, int width, int height, LabelledTrack track, @Nullable Boolean checked)
+            long videoId,
+            int length,
+            int width,
+            int height,
+            LabelledTrack track,
+            @Nullable Boolean checked,
+            @Nullable Double classScore)
             throws IOException {
         beginAnnotations();
         RunLengths[] segmentations = new RunLengths[length];
@@ -196,6 +233,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 track.score(),
                 track.id(),
                 checked,
+                classScore,
                 width,
                 height,
                 length,

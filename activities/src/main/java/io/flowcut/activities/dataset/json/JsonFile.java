@@ -26,6 +26,9 @@ public final class JsonFile {
     /** Section of the elements of a file that is one list. */
     public static final String WHOLE = "";
 
+    /** The one object beside the lists that is visited too, as if it were a list of one. */
+    public static final String INFO = "info";
+
     /** Longer than the compressed counts of any mask of 16 megapixels. */
     private static final int MAX_TEXT = 1 << 25;
 
@@ -81,6 +84,9 @@ public final class JsonFile {
                     String name = parser.currentName();
                     if (parser.nextToken() == JsonToken.START_ARRAY) {
                         section(parser, name, visitor, place);
+                    } else if (name.equals(INFO) && parser.currentToken() == JsonToken.START_OBJECT) {
+                        long offset = parser.currentTokenLocation().getByteOffset();
+                        visitor.visit(new JsonPlace(file.toString(), INFO, JSON.readTree(parser)), INFO, 0, offset);
                     } else {
                         parser.skipChildren();
                     }

@@ -9,6 +9,7 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A YouTube-VIS file, 2019 or 2021: {@code videos}, {@code categories} and {@code annotations} in any order, or a list
@@ -29,6 +31,9 @@ public final class VisFile {
 
     /** The one number that is the id of no category. */
     public static final int NO_CATEGORY = Integer.MIN_VALUE;
+
+    /** Of results whose class the ground truth does not have: they count only where categories do not. */
+    private static final int OTHER_CLASS = NO_CATEGORY + 1;
 
     private static final String VIDEOS = "videos";
     private static final String ANNOTATIONS = "annotations";
@@ -55,7 +60,14 @@ public final class VisFile {
     public record Origin(String videoId, List<Integer> frames) {}
 
     /** A kind of object. */
-    public record Category(int id, String name) {}
+    public record Category(int id, String name) {
+        /** Classes with the ids 1, 2 and so on. */
+        public static List<Category> numbered(List<String> names) {
+            return IntStream.range(0, names.size())
+                    .mapToObj(i -> new Category(i + 1, names.get(i)))
+                    .toList();
+        }
+    }
 
     /**
      * Where an annotation or a result stands, and what is needed of it before its masks are read.
@@ -82,6 +94,11 @@ public final class VisFile {
     private final Map<Long, Video> videos = new LinkedHashMap<>();
     private final Map<Integer, Category> categories = new LinkedHashMap<>();
     private final List<Entry> annotations = new ArrayList<>();
+
+    /** Indices of the annotations that a person checked and that have no class score. */
+    private final BitSet checked = new BitSet();
+
+    private Optional<String> namedBy = Optional.empty();
 
     /** @param results whether scores must be there, and ids need not */
     private VisFile(Path path, boolean results) {
@@ -128,20 +145,27 @@ public final class VisFile {
 
     /**
      * The category of the truth that one of the results stands for: that of the same name, else that of the same id. Results that tell
-     * no kinds apart count for the first one of a truth that has neither.
+     * no kinds apart count for the first one of a truth that has neither. The ids of classes that FlowCut named mean nothing to a truth.
      */
     private int category(int id, VisFile truth) {
         Category category = categories.get(id);
         if (category == null) {
             return id;
         }
-        return truth.categories.values().stream()
-                .filter(other -> !other.name().isEmpty() && other.name().equals(category.name()))
+        Optional<Integer> same = truth.idOf(category.name());
+        if (namedBy.isPresent()) {
+            return same.or(() -> truth.idOf(FOREGROUND.name())).orElse(OTHER_CLASS);
+        }
+        return same.orElseGet(() -> categories.size() > 1 || truth.categories.containsKey(id)
+                ? id
+                : truth.categories.keySet().stream().findFirst().orElse(id));
+    }
+
+    private Optional<Integer> idOf(String name) {
+        return categories.values().stream()
+                .filter(category -> !name.isEmpty() && category.name().equals(name))
                 .findFirst()
-                .map(Category::id)
-                .orElseGet(() -> categories.size() > 1 || truth.categories.containsKey(id)
-                        ? id
-                        : truth.categories.keySet().stream().findFirst().orElse(id));
+                .map(Category::id);
     }
 
     /** Gives results the ids of the true videos and categories that have the names of theirs. */
@@ -197,8 +221,15 @@ public final class VisFile {
                     if (!ids.add(entry.id())) {
                         throw element.get("id").problem("another annotation has this id");
                     }
+                    checked.set(
+                            index,
+                            element.value().path("checked").asBoolean()
+                                    && element.get("class_score").isMissing());
                     annotations.add(entry);
                 }
+                case JsonFile.INFO ->
+                    namedBy =
+                            Optional.ofNullable(element.value().path("named_by").textValue());
                 default -> {}
             }
         });
@@ -270,7 +301,8 @@ public final class VisFile {
             if (!truth.videos.containsKey(entry.videoId())) {
                 throw badInput(file.toString(), path + ".video_id: no video has the id " + entry.videoId());
             }
-            if (!truth.categories.containsKey(entry.categoryId())) {
+            if (!truth.categories.containsKey(entry.categoryId())
+                    && !(results && namedBy.isPresent() && entry.categoryId() == OTHER_CLASS)) {
                 throw badInput(file.toString(), path + ".category_id: no category has the id " + entry.categoryId());
             }
         }
@@ -284,6 +316,16 @@ public final class VisFile {
     /** Categories by id, in the order of the file; none in a list of results. */
     public Map<Integer, Category> categories() {
         return categories;
+    }
+
+    /** The model that gave the tracks their classes, where FlowCut named them. */
+    public Optional<String> namedBy() {
+        return namedBy;
+    }
+
+    /** Whether a person gave an annotation of FlowCut's its class. */
+    public boolean isNamedByPerson(Entry entry) {
+        return checked.get(entry.index()) && !idOf(FOREGROUND.name()).equals(Optional.of(entry.categoryId()));
     }
 
     /** Annotations or results in the order of the file. */

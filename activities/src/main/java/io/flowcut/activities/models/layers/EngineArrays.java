@@ -5,6 +5,7 @@ import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.index.NDIndex;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
+import java.nio.ByteBuffer;
 
 /**
  * Arrays in the engine's own memory. DJL's PyTorch engine computes on the Java buffer that an array is made from, whose
@@ -56,6 +57,13 @@ public final class EngineArrays {
     /** Copies numbers into an array, which keeps its memory. */
     public static void set(NDArray array, float[] values) {
         try (NDArray shared = array.getManager().create(values, array.getShape())) {
+            array.set(new NDIndex("..."), shared);
+        }
+    }
+
+    /** The same from a direct buffer of FLOAT32, which the engine reads where it lies. */
+    static void set(NDArray array, ByteBuffer values) {
+        try (NDArray shared = array.getManager().create(values, array.getShape(), DataType.FLOAT32)) {
             array.set(new NDIndex("..."), shared);
         }
     }

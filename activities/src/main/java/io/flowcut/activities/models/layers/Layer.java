@@ -117,6 +117,15 @@ public abstract class Layer {
         });
     }
 
+    /**
+     * Gives every weight its memory, for values that are loaded next.
+     *
+     * @param manager owns the weights
+     */
+    public final void allocate(NDManager manager) {
+        visit("", (name, weight) -> weight.parameter().setArray(manager.zeros(weight.shape())));
+    }
+
     private void visit(String prefix, BiConsumer<String, Weight> visitor) {
         weights.forEach((name, weight) -> visitor.accept(prefix + name, weight));
         parts.forEach((name, layer) -> layer.visit(prefix + name + ".", visitor));

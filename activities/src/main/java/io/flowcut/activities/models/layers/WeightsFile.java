@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -56,6 +57,12 @@ public final class WeightsFile {
         try (FileChannel in = open(file)) {
             Map<String, Place> places = places(file, in);
             List<Runnable> settings = new ArrayList<>();
+            // One for all: Java frees such buffers late, and one for each array would double the memory of a large
+            // network.
+            long largest =
+                    arrays.values().stream().mapToLong(NDArray::size).max().orElse(0);
+            ByteBuffer buffer = ByteBuffer.allocateDirect(Math.toIntExact(Float.BYTES * largest))
+                    .order(ByteOrder.LITTLE_ENDIAN);
             arrays.forEach((name, array) -> {
                 Place place = places.get(name);
                 if (place == null) {
@@ -74,7 +81,7 @@ public final class WeightsFile {
                             "the weights " + name + " have the shape " + Arrays.toString(place.shape()) + ", not "
                                     + Arrays.toString(shape));
                 }
-                settings.add(() -> EngineArrays.set(array, place.read(in)));
+                settings.add(() -> EngineArrays.set(array, place.read(in, buffer)));
             });
             Pass.withoutGradients(() -> {
                 settings.forEach(Runnable::run);
@@ -231,6 +238,21 @@ public final class WeightsFile {
 
     /** Where an array lies in the file. */
     private record Place(String type, long[] shape, long from, int length) {
+        /** Of floats: puts them at the start of a buffer that is large enough, with 32 bits each, and returns that part. */
+        ByteBuffer read(FileChannel in, ByteBuffer buffer) {
+            ByteBuffer part = buffer.slice(0, length / Objects.requireNonNull(FLOATS.get(type)) * Float.BYTES)
+                    .order(ByteOrder.LITTLE_ENDIAN);
+            if (!type.equals("F32")) {
+                part.asFloatBuffer().put(read(in));
+                return part;
+            }
+            try {
+                return fill(in, from, part);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
         /** Of floats. */
         float[] read(FileChannel in) {
             ByteBuffer bytes;
@@ -267,7 +289,10 @@ public final class WeightsFile {
     }
 
     private static ByteBuffer bytes(FileChannel in, long from, int count) throws IOException {
-        ByteBuffer buffer = ByteBuffer.allocate(count).order(ByteOrder.LITTLE_ENDIAN);
+        return fill(in, from, ByteBuffer.allocate(count).order(ByteOrder.LITTLE_ENDIAN));
+    }
+
+    private static ByteBuffer fill(FileChannel in, long from, ByteBuffer buffer) throws IOException {
         while (buffer.hasRemaining()) {
             if (in.read(buffer, from + buffer.position()) < 0) {
                 throw new EOFException();

@@ -9,6 +9,7 @@ import ai.onnxruntime.OrtProvider;
 import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -95,19 +96,21 @@ public final class Engines {
     /**
      * Splits texts into token ids with Hugging Face's tokenizers, which DJL brings and which obey the same settings as its engines.
      *
-     * @param file tokenizer.json
+     * @param definition the content of a tokenizer.json
      * @param length each text is padded or cut to this many tokens
-     * @throws FlowCutException of type MissingModel when the file is no tokenizer, NativeLibrary when the library does not load
+     * @throws FlowCutException of type MissingModel when that is no tokenizer, NativeLibrary when the library does not load
      */
-    public List<long[]> tokenize(Path file, List<String> texts, int length) {
+    public List<long[]> tokenize(byte[] definition, List<String> texts, int length) {
         Map<String, String> options =
                 Map.of("padding", "max_length", "truncation", "true", "maxLength", Integer.toString(length));
-        try (HuggingFaceTokenizer tokenizer = HuggingFaceTokenizer.newInstance(file, options)) {
+        try (HuggingFaceTokenizer tokenizer =
+                HuggingFaceTokenizer.newInstance(new ByteArrayInputStream(definition), options)) {
             return texts.stream().map(text -> tokenizer.encode(text).getIds()).toList();
         } catch (EngineException | LinkageError e) {
             throw NativeLibraries.failure("the tokenizer", e);
         } catch (IOException | RuntimeException e) {
-            throw new FlowCutException(ErrorType.MISSING_MODEL, file + ": not a tokenizer: " + e.getMessage(), e);
+            throw new FlowCutException(
+                    ErrorType.MISSING_MODEL, "tokenizer.json: not a tokenizer: " + e.getMessage(), e);
         }
     }
 

@@ -52,18 +52,20 @@ final class ImageTower extends Layer {
     }
 
     /**
-     * @param image (1, 3, H, W), normalised
-     * @param weights (patches): what the pooling's attention to each patch is multiplied by
-     * @return (1, 1, C)
+     * @param images (B, 3, H, W), normalised
+     * @param weights (B, 1, 1, patches): what the pooling's attention to each patch is multiplied by
+     * @return (B, 1, C)
      */
-    NDArray embed(Pass pass, NDArray image, NDArray weights) {
-        NDArray x = Conv2d.conv2d(image, pass.weight(patches), pass.weight(patchBias), patch)
+    NDArray embed(Pass pass, NDArray images, NDArray weights) {
+        NDArray x = Conv2d.conv2d(images, pass.weight(patches), pass.weight(patchBias), patch)
                 .singletonOrThrow()
-                .reshape(1, config.width(), -1)
+                .reshape(images.getShape().get(0), config.width(), -1)
                 .swapAxes(1, 2)
                 .add(pass.exact(positions));
         for (EncoderBlock block : blocks) {
-            x = block.apply(pass, x);
+            try (NDArray input = x) {
+                x = block.apply(pass, input);
+            }
         }
         x = pool(pass, last.apply(pass, x), weights);
         return x.add(feedForward.apply(pass, pooledNormalization.apply(pass, x)));
@@ -75,7 +77,7 @@ final class ImageTower extends Layer {
                 .div(Math.sqrt((double) query.getShape().tail()))
                 .add(weights.log())
                 .softmax(3);
-        return pooled.apply(pass, attention.matMul(project(pass, tokens, 2)).reshape(1, 1, config.width()));
+        return pooled.apply(pass, attention.matMul(project(pass, tokens, 2)).reshape(-1, 1, config.width()));
     }
 
     /** @param which 0 for queries, 1 for keys and 2 for values, whose weights are stored in one array */

@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.siglip;
 
+import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,21 +71,28 @@ public final class Siglip implements AutoCloseable {
     }
 
     /**
-     * The embedding of an image, or of a part of it.
+     * The embedding of each image, or of a part of it.
      *
-     * @param image (1, 3, side, side), normalised
-     * @param patchWeights above 0, row by row: how much each patch counts when they are pooled. Equal weights give the authors' embedding
+     * @param batch (B, 3, side, side), normalised
+     * @param patchWeights above 0, image by image and row by row: how much each patch counts when they are pooled. Equal weights give the
+     *     authors' embedding
      */
-    public float[] embedImage(Tensor image, float[] patchWeights) {
+    public List<float[]> embedImages(Tensor batch, float[] patchWeights) {
         ImageTower tower = images();
-        return compute(pass -> tower.embed(pass, pass.constant(image), pass.constant(patchWeights, patchWeights.length))
-                .toFloatArray());
+        int count = batch.length(0);
+        return compute(pass -> {
+            NDArray embeddings = tower.embed(
+                    pass, pass.constant(batch), pass.constant(patchWeights, count, 1, 1, patchWeights.length / count));
+            return IntStream.range(0, count)
+                    .mapToObj(i -> embeddings.get(i).toFloatArray())
+                    .toList();
+        });
     }
 
     private ImageTower images() {
         if (images == null) {
             ImageTower tower = new ImageTower(TowerConfig.of(vision), patch(), grid());
-            tower.start(manager, 0);
+            tower.allocate(manager);
             WeightsFile.load(weights, tower.arrays());
             images = tower;
         }
@@ -95,10 +104,10 @@ public final class Siglip implements AutoCloseable {
         TowerConfig config = TowerConfig.of(text);
         int length = text.path("max_position_embeddings").asInt(64);
         // It was trained on lower-case text.
+        List<String> texts =
+                phrases.stream().map(phrase -> phrase.toLowerCase(Locale.ROOT)).toList();
         List<long[]> tokens = engines.tokenize(
-                weights.resolveSibling(TransformersConfig.TOKENIZER),
-                phrases.stream().map(phrase -> phrase.toLowerCase(Locale.ROOT)).toList(),
-                length);
+                TokenizerExcerpt.of(weights.resolveSibling(TransformersConfig.TOKENIZER), texts), texts, length);
         TextTower tower =
                 new TextTower(config, length, text.path("projection_size").asInt(config.width()));
         return compute(pass -> tower.embed(pass, weights, tokens));

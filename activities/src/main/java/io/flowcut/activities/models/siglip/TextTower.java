@@ -50,7 +50,7 @@ final class TextTower extends Layer {
      * @param phrases the token ids of each
      */
     List<float[]> embed(Pass pass, Path weights, List<long[]> phrases) {
-        start(pass.manager(), 0);
+        allocate(pass.manager());
         WeightsFile.load(weights, arrays());
         List<NDArray> batches = new ArrayList<>();
         for (int first = 0; first < phrases.size(); first += BATCH) {
@@ -63,7 +63,7 @@ final class TextTower extends Layer {
             batches.add(pass.constant(rows).reshape(-1, length, config.width()).addi(pass.exact(positions)));
         }
         EncoderBlock block = new EncoderBlock(config);
-        block.start(pass.manager(), 0);
+        block.allocate(pass.manager());
         for (int layer = 0; layer < config.layers(); layer++) {
             String prefix = "text_model.encoder.layers." + layer + ".";
             Map<String, NDArray> named = new LinkedHashMap<>();

@@ -65,19 +65,19 @@ class RealSiglipTest {
 
     @Test
     void anImageGetsTheEmbeddingOfTransformersWholeAndWhenItsPatchesAreWeighted() {
-        float[] pixels = new float[3 * 224 * 224];
+        int size = 3 * 224 * 224;
+        float[] pixels = new float[2 * size];
         for (int i = 0; i < pixels.length; i++) {
-            pixels[i] = (float) Math.sin(i * (i % 224) * 1e-4);
+            pixels[i] = (float) Math.sin(i % size * (i % 224) * 1e-4);
         }
-        Tensor image = new Tensor(new long[] {1, 3, 224, 224}, pixels);
-        float[] weights = new float[siglip.grid() * siglip.grid()];
-
+        int patches = siglip.grid() * siglip.grid();
+        float[] weights = new float[2 * patches];
         Arrays.fill(weights, 1);
-        assertThat(siglip.embedImage(image, weights))
-                .containsExactly(expected.get("image").values(), offset(2e-4f));
+        Arrays.fill(weights, patches + 50, weights.length, 0.02f);
 
-        Arrays.fill(weights, 50, weights.length, 0.02f);
-        assertThat(siglip.embedImage(image, weights))
-                .containsExactly(expected.get("part").values(), offset(2e-4f));
+        List<float[]> found = siglip.embedImages(new Tensor(new long[] {2, 3, 224, 224}, pixels), weights);
+
+        assertThat(found.get(0)).containsExactly(expected.get("image").values(), offset(2e-4f));
+        assertThat(found.get(1)).containsExactly(expected.get("part").values(), offset(2e-4f));
     }
 }

@@ -27,9 +27,9 @@ final class ClassesTrial {
 
     Finding run() {
         try (SiglipEncoder encoder = new SiglipEncoder(runtime, model)) {
-            List<Embedding> phrases = encoder.embed(PHRASES);
+            List<Embedding> phrases = encoder.embedPhrases(PHRASES);
             for (int channel = 0; channel < PHRASES.size(); channel++) {
-                int named = encoder.embed(square(channel)).nearest(phrases);
+                int named = encoder.embed(List.of(square(channel))).nearest(phrases);
                 if (named != channel) {
                     return Finding.wrong("it takes a " + PHRASES.get(channel) + " for a " + PHRASES.get(named));
                 }

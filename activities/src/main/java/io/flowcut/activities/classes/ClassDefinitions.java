@@ -1,0 +1,50 @@
+package io.flowcut.activities.classes;
+
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.workflows.ArtifactRef;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The classes of a job, as they were read when it was submitted. Every video is named by the same ones, and workers need not reach the files.
+ *
+ * @param classes in the order of their numbers
+ * @param examples none where tracks are named by text
+ */
+public record ClassDefinitions(List<Definition> classes, List<Example> examples) {
+
+    /** @param phrases what describes it to a text encoder */
+    public record Definition(String name, List<String> phrases) {
+        /** A class that its name describes. */
+        public static Definition of(String name) {
+            return new Definition(name, List.of(name.replace('_', ' ')));
+        }
+    }
+
+    /**
+     * @param name what it shows; if that is none of the classes, tracks that are most like it have no class
+     * @param crop as {@link CropFiles#encode} writes it
+     */
+    public record Example(String name, ArtifactRef crop) {}
+
+    /** The names of clusters, the largest first. */
+    public static ClassDefinitions clusters(int count) {
+        return new ClassDefinitions(
+                IntStream.rangeClosed(1, count)
+                        .mapToObj(i -> Definition.of("cluster-" + i))
+                        .toList(),
+                List.of());
+    }
+
+    public static ClassDefinitions read(ArtifactStore store, ArtifactRef stored) {
+        return StoredJson.read(store, stored, ClassDefinitions.class);
+    }
+
+    public ArtifactRef store(ArtifactStore store) {
+        return StoredJson.write(store, this);
+    }
+
+    public List<String> names() {
+        return classes.stream().map(Definition::name).toList();
+    }
+}

@@ -1,0 +1,153 @@
+package io.flowcut.activities.classes;
+
+import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.storage.StepKey;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.ClassesConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The embeddings of the phrases or examples that tracks are compared with. They are stored once for all videos of a job. */
+public final class ClassEmbeddings {
+
+    /** To be raised when the same phrases or examples give other embeddings. */
+    private static final int VERSION = 1;
+
+    private final ArtifactStore store;
+    private final ClassesConfig config;
+    private final Encoder encoder;
+    private final List<Group> groups = new ArrayList<>();
+
+    /** What a group is stored as. */
+    private record Embedded(List<Embedding> embeddings, double logitScale) {}
+
+    /**
+     * What is embedded and stored together. The background is a group of its own, which other classes reuse.
+     *
+     * @param names what each of its embeddings stands for
+     * @param wanted whether a name is that of a class
+     */
+    private record Group(
+            StepKey key, List<String> names, Predicate<String> wanted, Function<StepProgress, Embedded> compute) {}
+
+    public ClassEmbeddings(ArtifactStore store, ClassesConfig config, Encoder encoder) {
+        this.store = store;
+        this.config = config;
+        this.encoder = encoder;
+        ClassDefinitions definitions = ClassDefinitions.read(store, definitions());
+        if (encoder instanceof TextEncoder text) {
+            addPhrases(text, definitions.classes(), true);
+            addPhrases(
+                    text,
+                    ClassNames.split(config.background()).stream()
+                            .filter(phrase -> !phrase.isEmpty())
+                            .map(ClassDefinitions.Definition::of)
+                            .toList(),
+                    false);
+        } else if (!definitions.examples().isEmpty()) {
+            addExamples(definitions.examples(), Set.copyOf(definitions.names()));
+        }
+    }
+
+    ArtifactRef definitions() {
+        return config.definitions()
+                .orElseThrow(() -> new FlowCutException(
+                        ErrorType.CONFIG, "classes: they were not read when the job was submitted"));
+    }
+
+    private void addPhrases(TextEncoder text, List<ClassDefinitions.Definition> classes, boolean wanted) {
+        List<String> phrases =
+                classes.stream().flatMap(one -> one.phrases().stream()).toList();
+        List<String> names = classes.stream()
+                .flatMap(one -> Collections.nCopies(one.phrases().size(), one.name()).stream())
+                .toList();
+        groups.add(new Group(
+                key("phrases", phrases),
+                names,
+                name -> wanted,
+                progress -> new Embedded(text.embedPhrases(phrases), text.logitScale())));
+    }
+
+    private void addExamples(List<ClassDefinitions.Example> examples, Set<String> classes) {
+        groups.add(new Group(
+                key(
+                        "examples",
+                        examples.stream()
+                                .map(example -> example.crop().sha256())
+                                .toList()),
+                examples.stream().map(ClassDefinitions.Example::name).toList(),
+                classes::contains,
+                progress -> {
+                    List<Embedding> embeddings = new ArrayList<>();
+                    for (ClassDefinitions.Example example : examples) {
+                        embeddings.add(encoder.embed(
+                                List.of(CropFiles.decode(example.crop().uri(), store.read(example.crop())))));
+                        progress.finished(0);
+                    }
+                    return new Embedded(embeddings, 0);
+                }));
+    }
+
+    private StepKey key(String kind, List<String> inputs) {
+        Sha256 digest = new Sha256();
+        inputs.forEach(digest::text);
+        return StepKey.of(kind, VERSION).input(encoder.identity()).input(digest.hex());
+    }
+
+    /** Whether all are stored. */
+    public boolean areStored() {
+        return groups.stream().allMatch(group -> store.has(group.key().hex()));
+    }
+
+    /** Computes and stores those that are missing. */
+    public void compute(StepProgress progress) {
+        for (Group group : groups) {
+            if (!store.has(group.key().hex())) {
+                store.link(
+                        group.key().hex(),
+                        StoredJson.write(store, group.compute().apply(progress)));
+                progress.finished(0);
+            }
+        }
+    }
+
+    /** Where they lie. */
+    List<ArtifactRef> stored() {
+        return groups.stream()
+                .map(group -> StoredJson.require(store, group.key()))
+                .toList();
+    }
+
+    /** What names tracks by them; with neither phrases nor examples, it names none. */
+    Classifier classifier() {
+        List<Classifier.Prototype> prototypes = new ArrayList<>();
+        double scale = 0;
+        for (Group group : groups) {
+            Embedded embedded = StoredJson.read(store, StoredJson.require(store, group.key()), Embedded.class);
+            scale = embedded.logitScale();
+            for (int i = 0; i < group.names().size(); i++) {
+                String name = group.names().get(i);
+                Classifier.Prototype next = new Classifier.Prototype(
+                        name, group.wanted().test(name), embedded.embeddings().get(i));
+                if (next.wanted() || prototypes.stream().noneMatch(known -> known.wanted() && isSame(known, next))) {
+                    prototypes.add(next);
+                }
+            }
+        }
+        return new Classifier(prototypes, scale, config.byText() ? -1 : config.minSimilarity());
+    }
+
+    /** A background phrase that a class has as well does not compete with it. Their embeddings may differ by rounding. */
+    private static boolean isSame(Classifier.Prototype one, Classifier.Prototype other) {
+        return one.embedding().similarity(other.embedding()) > 0.9999;
+    }
+}

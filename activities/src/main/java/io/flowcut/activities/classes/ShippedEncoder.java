@@ -1,0 +1,59 @@
+package io.flowcut.activities.classes;
+
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.Graph;
+import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.workflows.video.ModelUse;
+import java.util.List;
+
+/**
+ * Embeds an object as the mean of its DINOv2 tokens, which the objectness network that ships with FlowCut computes. It needs no download,
+ * and saw no human annotation. Thread-safe.
+ */
+public final class ShippedEncoder implements Encoder {
+
+    private static final ModelCard CARD = ShippedModel.OBJECTNESS.card();
+
+    private final Network<Graph> network;
+
+    public ShippedEncoder(ModelRuntime runtime) {
+        network = runtime.network(ShippedModel.OBJECTNESS);
+    }
+
+    @Override
+    public String identity() {
+        return model().sha256();
+    }
+
+    @Override
+    public ModelUse model() {
+        return ShippedModel.OBJECTNESS.use();
+    }
+
+    @Override
+    public Embedding embed(List<ObjectCrop> views) {
+        return Embedding.mean(views.stream().map(this::embed).toList());
+    }
+
+    private Embedding embed(ObjectCrop crop) {
+        Tensor image = new ImageTensor(CARD.input()).of(List.of(crop.faded()), ObjectCrop.SIDE, ObjectCrop.SIDE);
+        List<Tensor> outputs = network.run(image.toString(), graph -> graph.run(List.of(image)));
+        float[] tokens = outputs.get(0).values();
+        // In an example without a mask, objectness tells the object from its surroundings.
+        float[] weights = crop.coverage(ObjectCrop.SIDE / CARD.patch())
+                .orElse(outputs.get(1).values());
+        float[] sum = new float[CARD.dimension()];
+        for (int i = 0; i < tokens.length; i++) {
+            sum[i % sum.length] += weights[i / sum.length] * tokens[i];
+        }
+        return Embedding.of(sum);
+    }
+
+    /** The network stays loaded for the next video. */
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,102 @@
+package io.flowcut.activities.classes;
+
+import io.flowcut.activities.dataset.Outcomes;
+import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.JsonLines;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.VideoResult;
+import java.nio.FloatBuffer;
+import java.nio.IntBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.opencv_core.Mat;
+import org.bytedeco.opencv.opencv_core.TermCriteria;
+
+/** Groups the tracks of all videos by k-means on their embeddings, and names each after its cluster. */
+public final class TrackClusters {
+
+    /** Tracks that the centres are fitted on, spread evenly over the dataset: 15 MB. */
+    private static final int SAMPLE = 10_000;
+
+    private static final int RESTARTS = 10;
+    private static final int ITERATIONS = 50;
+
+    private final ArtifactStore store;
+    private final Outcomes outcomes;
+
+    public TrackClusters(ArtifactStore store) {
+        this.store = store;
+        outcomes = new Outcomes(store);
+    }
+
+    /** The same outcomes with named tracks. Videos are in memory one page at a time. */
+    public ArtifactRef process(ArtifactRef recorded, PipelineConfig config, StepProgress progress) {
+        List<String> names =
+                ClassDefinitions.clusters(config.classes().clusters()).names();
+        List<Classifier.Prototype> centres = new ArrayList<>();
+        for (Embedding centre : centres(sample(recorded, progress), names.size())) {
+            centres.add(new Classifier.Prototype(names.get(centres.size()), true, centre));
+        }
+        Classifier classifier = new Classifier(centres, 0, -1);
+        ArtifactRef stored = StoredJson.write(store, classifier);
+        TrackNaming naming = new TrackNaming(store, config);
+        return outcomes.replace(recorded, video -> {
+            progress.finished(0);
+            return Optional.of(naming.cluster(video, classifier, stored));
+        });
+    }
+
+    private List<Embedding> sample(ArtifactRef recorded, StepProgress progress) {
+        long tracks = outcomes.from(0, recorded)
+                .flatMap(outcome -> outcome.result().stream())
+                .mapToLong(VideoResult::trackCount)
+                .sum();
+        long stride = Math.max(1, (tracks + SAMPLE - 1) / SAMPLE);
+        List<Embedding> sample = new ArrayList<>();
+        long seen = 0;
+        for (VideoResult video : outcomes.labelled(recorded)) {
+            for (Embedding embedding :
+                    JsonLines.read(store, video.naming().orElseThrow().embeddings(), Embedding.class)) {
+                if (seen++ % stride == 0) {
+                    sample.add(embedding);
+                }
+            }
+            progress.finished(0);
+        }
+        return sample;
+    }
+
+    /** The centres of at most so many clusters, that of the largest first. The same embeddings give the same centres. */
+    static List<Embedding> centres(List<Embedding> embeddings, int most) {
+        if (embeddings.size() <= most) {
+            return embeddings;
+        }
+        NativeLibraries.load();
+        int dimension = embeddings.get(0).values().length;
+        try (Mat data = new Mat(embeddings.size(), dimension, opencv_core.CV_32F);
+                Mat labels = new Mat();
+                TermCriteria end = new TermCriteria(TermCriteria.COUNT + TermCriteria.EPS, ITERATIONS, 0)) {
+            FloatBuffer values = data.createBuffer();
+            embeddings.forEach(embedding -> values.put(embedding.values()));
+            // The generator is this thread's own.
+            opencv_core.setRNGSeed(1);
+            opencv_core.kmeans(data, most, labels, end, RESTARTS, opencv_core.KMEANS_PP_CENTERS);
+            IntBuffer clusters = labels.createBuffer();
+            Map<Integer, List<Embedding>> members = new LinkedHashMap<>();
+            embeddings.forEach(embedding -> members.computeIfAbsent(clusters.get(), cluster -> new ArrayList<>())
+                    .add(embedding));
+            return members.values().stream()
+                    .sorted(Comparator.comparingInt(cluster -> -cluster.size()))
+                    .map(Embedding::mean)
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.flowcut.activities.classes;
+
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.JsonLines;
+import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.RgbImage;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The embedding of each track of a video: the mean over two views. Each is stored under a key of its own masks, so neither a kill nor a
+ * setting that changes other tracks computes it again.
+ */
+public final class TrackEmbeddings {
+
+    /** To be raised when the same masks give other crops. */
+    private static final int VERSION = 1;
+
+    /** More views named no more tracks rightly. */
+    private static final int VIEWS = 2;
+
+    /** Tracks whose crops are cut in one pass through the video. */
+    private static final int BATCH = 32;
+
+    private final ArtifactStore store;
+    private final Encoder encoder;
+    private final List<Keyed> tracks;
+
+    private record Keyed(StepKey key, List<TrackMask> views) {}
+
+    private record View(Keyed track, TrackMask mask) {}
+
+    public TrackEmbeddings(ArtifactStore store, VideoResult video, Encoder encoder) {
+        this.store = store;
+        this.encoder = encoder;
+        StepKey ofVideo = StepKey.of("track embedding", VERSION)
+                .input(video.info().digest())
+                .input(encoder.identity());
+        tracks = new ArrayList<>();
+        try (JsonLines.Reader<Track> found = JsonLines.open(store, video.tracks(), Track.class)) {
+            found.forEachRemaining(track -> {
+                List<TrackMask> views = views(track.masks());
+                StepKey key = ofVideo;
+                for (TrackMask view : views) {
+                    key = key.input(view.frame() + " " + view.mask().compressed());
+                }
+                tracks.add(new Keyed(key, views));
+            });
+        }
+    }
+
+    /** The largest mask of each half of a track, where least of the object is hidden. */
+    public static List<TrackMask> views(List<TrackMask> masks) {
+        int count = Math.min(VIEWS, masks.size());
+        return IntStream.range(0, count)
+                .mapToObj(i -> masks.subList(i * masks.size() / count, (i + 1) * masks.size() / count))
+                .map(part -> Collections.max(
+                        part, Comparator.comparingLong(mask -> mask.mask().area())))
+                .toList();
+    }
+
+    /** Whether all are stored. */
+    public boolean areStored() {
+        return missing().findAny().isEmpty();
+    }
+
+    private Stream<Keyed> missing() {
+        return tracks.stream().filter(track -> !store.has(track.key().hex()));
+    }
+
+    /** Computes and stores those that are missing. */
+    public void compute(Supplier<FrameSource> video, StepProgress progress) {
+        List<Keyed> missing = missing()
+                .sorted(Comparator.comparingInt(track -> track.views().get(0).frame()))
+                .toList();
+        for (int first = 0; first < missing.size(); first += BATCH) {
+            List<Keyed> batch = missing.subList(first, Math.min(missing.size(), first + BATCH));
+            Map<Keyed, List<ObjectCrop>> crops = crops(batch, video, progress);
+            for (Keyed track : batch) {
+                Embedding embedding = encoder.embed(Objects.requireNonNull(crops.get(track)));
+                store.link(track.key().hex(), StoredJson.write(store, embedding));
+                progress.finished(0);
+            }
+        }
+    }
+
+    private static Map<Keyed, List<ObjectCrop>> crops(
+            List<Keyed> batch, Supplier<FrameSource> video, StepProgress progress) {
+        Map<Integer, List<View>> byFrame = batch.stream()
+                .flatMap(track -> track.views().stream().map(mask -> new View(track, mask)))
+                .collect(Collectors.groupingBy(view -> view.mask().frame(), TreeMap::new, Collectors.toList()));
+        Map<Keyed, List<ObjectCrop>> crops = new HashMap<>();
+        try (FrameSource frames = video.get()) {
+            byFrame.forEach((index, views) -> {
+                RgbImage frame = frames.read(index);
+                views.forEach(view -> crops.computeIfAbsent(view.track(), track -> new ArrayList<>())
+                        .add(ObjectCrop.of(frame, view.mask().mask())));
+                progress.finished(0);
+            });
+        }
+        return crops;
+    }
+
+    /** Where each lies, in the order of the tracks. */
+    List<ArtifactRef> stored() {
+        return tracks.stream()
+                .map(track -> StoredJson.require(store, track.key()))
+                .toList();
+    }
+}

@@ -1,0 +1,168 @@
+package io.flowcut.activities.classes;
+
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackClass;
+import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.JsonLines;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.storage.StepKey;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.ModelUse;
+import io.flowcut.workflows.video.Naming;
+import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Gives the tracks of a video their classes from stored embeddings, and leaves out those that have none. It runs no network. */
+public final class TrackNaming {
+
+    private static final String STEP = "classes";
+
+    /** To be raised when the same embeddings give other names. */
+    private static final int VERSION = 1;
+
+    /** What is added to the key for each artifact of a result. */
+    private static final List<String> PARTS = List.of(".tracks", ".segments", ".embeddings");
+
+    private final ArtifactStore store;
+    private final PipelineConfig config;
+
+    /** What is stored under the step's key. */
+    private record Named(
+            ArtifactRef tracks,
+            ArtifactRef segments,
+            int masks,
+            int trackCount,
+            int segmentCount,
+            ArtifactRef embeddings,
+            int leftOut) {}
+
+    public TrackNaming(ArtifactStore store, PipelineConfig config) {
+        this.store = store;
+        this.config = config;
+    }
+
+    /**
+     * Names the tracks by text or by example. Tracks that are to be clustered all stay, without a name so far.
+     *
+     * @throws FlowCutException of type LostArtifact when an embedding is not stored
+     */
+    public VideoResult process(VideoResult video, Encoder encoder) {
+        long start = System.nanoTime();
+        ClassEmbeddings classes = new ClassEmbeddings(store, config.classes(), encoder);
+        List<ArtifactRef> tracks = new TrackEmbeddings(store, video, encoder).stored();
+        List<ArtifactRef> sources = Stream.of(List.of(video.tracks(), classes.definitions()), classes.stored(), tracks)
+                .flatMap(List::stream)
+                .toList();
+        StepKey key = key(STEP, video)
+                .input(digest(sources))
+                .input("at least " + config.classes().minSimilarity() + ", keep " + keepsUnnamed());
+        Optional<ArtifactRef> known = find(key);
+        ArtifactRef named = known.orElseGet(() -> compute(
+                key,
+                video,
+                tracks.stream()
+                        .map(track -> StoredJson.read(store, track, Embedding.class))
+                        .toList(),
+                classes.classifier()));
+        ModelUse model = encoder.model();
+        return result(video, named, model.name(), classes.definitions(), sources)
+                .after(stats(STEP, video, known, start).with(List.of(model)));
+    }
+
+    /** Names each track of a video that went through {@link #process} after the nearest centre. */
+    VideoResult cluster(VideoResult video, Classifier centres, ArtifactRef storedCentres) {
+        long start = System.nanoTime();
+        Naming before = video.naming().orElseThrow();
+        StepKey key = key("clusters", video).input(before.embeddings()).input(storedCentres);
+        Optional<ArtifactRef> known = find(key);
+        ArtifactRef named = known.orElseGet(
+                () -> compute(key, video, JsonLines.read(store, before.embeddings(), Embedding.class), centres));
+        return result(video, named, before.model(), before.classes(), List.of(before.sources(), storedCentres))
+                .after(stats(key.step(), video, known, start));
+    }
+
+    private boolean keepsUnnamed() {
+        return config.classes().keepUnnamed() || config.classes().clusters() > 0;
+    }
+
+    private StepKey key(String step, VideoResult video) {
+        // Segments depend on the repeated frames and the shots as well.
+        return StepKey.of(step, VERSION)
+                .input(video.tracks())
+                .input(video.info().view().digest())
+                .input(video.shots().toString())
+                .config(config.matching());
+    }
+
+    private static String digest(List<ArtifactRef> artifacts) {
+        Sha256 digest = new Sha256();
+        artifacts.forEach(artifact -> digest.text(artifact.sha256()));
+        return digest.hex();
+    }
+
+    /** The stored result, unless a part of it was lost. */
+    private Optional<ArtifactRef> find(StepKey key) {
+        return store.find(key.hex()).filter(any -> PARTS.stream().allMatch(part -> store.has(key.hex() + part)));
+    }
+
+    private ArtifactRef compute(StepKey key, VideoResult video, List<Embedding> embeddings, Classifier classifier) {
+        List<Track> found = VideoTracks.read(store, video).tracks();
+        List<Track> tracks = new ArrayList<>();
+        List<Embedding> kept = new ArrayList<>();
+        for (int i = 0; i < found.size(); i++) {
+            Optional<TrackClass> named = classifier.classify(embeddings.get(i));
+            if (named.isPresent() || keepsUnnamed()) {
+                // Ids stay consecutive, since a palette PNG has room for few.
+                tracks.add(new Track(
+                        tracks.size() + 1, found.get(i).score(), found.get(i).masks(), named.orElse(null)));
+                kept.add(embeddings.get(i));
+            }
+        }
+        VideoResult replaced = VideoTracks.replace(store, video, tracks, config.matching(), Optional.empty());
+        Named named = new Named(
+                replaced.tracks(),
+                replaced.segments(),
+                replaced.maskCount(),
+                tracks.size(),
+                replaced.segmentCount(),
+                JsonLines.store(store, kept),
+                found.size() - tracks.size());
+        List<ArtifactRef> parts = List.of(named.tracks(), named.segments(), named.embeddings());
+        for (int i = 0; i < parts.size(); i++) {
+            store.link(key.hex() + PARTS.get(i), parts.get(i));
+        }
+        ArtifactRef stored = StoredJson.write(store, named);
+        store.link(key.hex(), stored);
+        return stored;
+    }
+
+    private VideoResult result(
+            VideoResult video, ArtifactRef stored, String model, ArtifactRef classes, List<ArtifactRef> sources) {
+        Named named = StoredJson.read(store, stored, Named.class);
+        ArtifactRef kept = StoredJson.write(
+                store, Stream.concat(sources.stream(), Stream.of(stored)).toList());
+        return new VideoResult(
+                video.info(),
+                video.chunks(),
+                named.tracks(),
+                named.segments(),
+                named.masks(),
+                named.trackCount(),
+                named.segmentCount(),
+                video.stats(),
+                video.shots(),
+                Optional.of(new Naming(model, classes, named.embeddings(), kept, named.leftOut())));
+    }
+
+    private static StepStats stats(String step, VideoResult video, Optional<ArtifactRef> known, long start) {
+        int frames = video.info().view().frames();
+        int reused = known.isPresent() ? frames : 0;
+        return new StepStats(step, frames - reused, reused, (System.nanoTime() - start) * 1e-9);
+    }
+}

@@ -1,0 +1,85 @@
+package io.flowcut.activities.label;
+
+import io.flowcut.activities.classes.ClassEmbeddings;
+import io.flowcut.activities.classes.Encoder;
+import io.flowcut.activities.classes.TrackClusters;
+import io.flowcut.activities.classes.TrackEmbeddings;
+import io.flowcut.activities.classes.TrackNaming;
+import io.flowcut.activities.step.ActivityBoundary;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.ClassesConfig;
+import io.flowcut.workflows.video.ClassActivities;
+import io.flowcut.workflows.video.ClassActivities.NamingRequest;
+import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoResult;
+import java.util.function.Function;
+
+/** Embedding, naming and clustering tracks. Thread-safe. */
+public final class ClassActivitiesImpl implements ClassActivities {
+
+    private final ArtifactStore store;
+    private final Function<VideoInfo, FrameSource> videos;
+    private final Function<ClassesConfig, Encoder> encoders;
+
+    /** Held while classes are embedded: videos that arrive together would all compute the same. */
+    private final Object embeddingClasses = new Object();
+
+    /**
+     * @param videos opens a video
+     * @param encoders opens the encoder that the settings ask for
+     */
+    public ClassActivitiesImpl(
+            ArtifactStore store, Function<VideoInfo, FrameSource> videos, Function<ClassesConfig, Encoder> encoders) {
+        this.store = store;
+        this.videos = videos;
+        this.encoders = encoders;
+    }
+
+    @Override
+    public boolean hasEmbeddings(NamingRequest request) {
+        ClassesConfig config = request.config().classes();
+        return ActivityBoundary.call(progress -> {
+            try (Encoder encoder = encoders.apply(config)) {
+                return new ClassEmbeddings(store, config, encoder).areStored()
+                        && new TrackEmbeddings(store, request.video(), encoder).areStored();
+            }
+        });
+    }
+
+    @Override
+    public StepStats embedTracks(NamingRequest request) {
+        ClassesConfig config = request.config().classes();
+        VideoInfo info = request.video().info();
+        return ActivityBoundary.call(progress -> {
+            long start = System.nanoTime();
+            try (Encoder encoder = encoders.apply(config)) {
+                synchronized (embeddingClasses) {
+                    new ClassEmbeddings(store, config, encoder).compute(progress);
+                }
+                TrackEmbeddings tracks = new TrackEmbeddings(store, request.video(), encoder);
+                int frames = info.view().frames();
+                int reused = request.video().trackCount() > 0 && tracks.areStored() ? frames : 0;
+                tracks.compute(() -> videos.apply(info), progress);
+                return new StepStats(EMBEDDINGS, frames - reused, reused, (System.nanoTime() - start) * 1e-9);
+            }
+        });
+    }
+
+    @Override
+    public VideoResult nameTracks(NamingRequest request) {
+        return ActivityBoundary.call(progress -> {
+            try (Encoder encoder = encoders.apply(request.config().classes())) {
+                return new TrackNaming(store, request.config()).process(request.video(), encoder);
+            }
+        });
+    }
+
+    @Override
+    public ArtifactRef clusterTracks(ClusterRequest request) {
+        return ActivityBoundary.call(
+                progress -> new TrackClusters(store).process(request.outcomes(), request.config(), progress));
+    }
+}

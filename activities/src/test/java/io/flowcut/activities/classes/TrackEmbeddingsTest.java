@@ -1,0 +1,117 @@
+package io.flowcut.activities.classes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.JsonLines;
+import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.RgbImage;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.video.ModelUse;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.VideoSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class TrackEmbeddingsTest {
+    private static final int SIDE = 64;
+
+    private final List<Integer> framesRead = new ArrayList<>();
+    private int tracksLeft;
+
+    private final Encoder encoder = new Encoder() {
+        @Override
+        public String identity() {
+            return "brightness";
+        }
+
+        @Override
+        public ModelUse model() {
+            return new ModelUse("brightness", "0".repeat(64), "none", "fp32", false);
+        }
+
+        @Override
+        public Embedding embed(List<ObjectCrop> views) {
+            if (tracksLeft-- == 0) {
+                throw new IllegalStateException("killed");
+            }
+            return Embedding.of(new float[] {1, views.get(0).faded().pixels()[0]});
+        }
+
+        @Override
+        public void close() {}
+    };
+
+    private FrameSource frames() {
+        return new FrameSource() {
+            @Override
+            public RgbImage read(int index) {
+                framesRead.add(index);
+                return new RgbImage(SIDE, SIDE, new byte[3 * SIDE * SIDE]);
+            }
+
+            @Override
+            public String name(int index) {
+                return Integer.toString(index);
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /** Squares in the corner of the frame, of these sides, one a frame. */
+    private static Track track(int id, int first, int... sides) {
+        return new Track(
+                id,
+                0.5,
+                IntStream.range(0, sides.length)
+                        .mapToObj(i -> new TrackMask(
+                                first + i,
+                                Rle.encode(
+                                        BinaryMask.where(SIDE, SIDE, new Box(0, 0, sides[i], sides[i]), pixel -> true)),
+                                1))
+                        .toList());
+    }
+
+    private TrackEmbeddings of(ArtifactStore store, Track... tracks) {
+        ArtifactRef stored = JsonLines.store(store, List.of(tracks));
+        VideoInfo info = new VideoInfo(
+                new VideoSource("v", "file:/v", Optional.empty()), "0".repeat(64), 20, SIDE, SIDE, stored, List.of());
+        return new TrackEmbeddings(
+                store, new VideoResult(info, stored, stored, stored, 0, tracks.length, 0, List.of()), encoder);
+    }
+
+    @Test
+    void afterAKillOnlyTheTracksThatWereNotStoredAreEmbeddedFromTheLargestMaskOfEachHalf() {
+        ArtifactStore store = new MemoryStore();
+        Track early = track(2, 0, 5, 9, 9, 3);
+        Track late = track(1, 10, 60, 4, 2, 7);
+        TrackEmbeddings both = of(store, late, early);
+
+        tracksLeft = 1;
+        assertThatThrownBy(() -> both.compute(this::frames, frames -> {})).hasMessage("killed");
+
+        assertThat(framesRead).containsExactly(1, 2, 10, 13);
+        assertThat(both.areStored()).isFalse();
+        assertThat(of(store, early).areStored()).isTrue();
+
+        framesRead.clear();
+        tracksLeft = 1;
+        both.compute(this::frames, frames -> {});
+
+        assertThat(framesRead).containsExactly(10, 13);
+        assertThat(both.stored()).hasSize(2);
+    }
+}

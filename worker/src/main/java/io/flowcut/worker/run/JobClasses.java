@@ -1,0 +1,118 @@
+package io.flowcut.worker.run;
+
+import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.classes.CropFiles;
+import io.flowcut.activities.classes.ExampleFolder;
+import io.flowcut.activities.classes.ObjectCrop;
+import io.flowcut.activities.dataset.benchmark.DatasetOpener;
+import io.flowcut.activities.dataset.benchmark.LabelledDataset;
+import io.flowcut.activities.dataset.export.DatasetPictures;
+import io.flowcut.activities.dataset.export.ExampleExport;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.worker.config.ClassFile;
+import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.ClassesConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads the classes, phrases and examples that the settings name into the store, before a job begins. Its id then follows their content. */
+final class JobClasses {
+
+    private final Storage storage;
+    private final List<ClassDefinitions.Example> examples = new ArrayList<>();
+
+    private JobClasses(Storage storage) {
+        this.storage = storage;
+    }
+
+    /**
+     * The same settings with the definitions of their classes, if they have any.
+     *
+     * @throws FlowCutException of type Config or BadInput that names the file and the cause
+     */
+    static PipelineConfig read(PipelineConfig config, Storage storage) {
+        ClassesConfig classes = config.classes();
+        return classes.enabled()
+                ? config.with(classes.with(
+                        new JobClasses(storage).definitions(classes).store(storage.artifacts())))
+                : config;
+    }
+
+    private ClassDefinitions definitions(ClassesConfig config) {
+        if (config.clusters() > 0) {
+            return ClassDefinitions.clusters(config.clusters());
+        }
+        List<ClassDefinitions.Definition> listed = config.file()
+                .map(file -> ClassFile.parse(
+                        file,
+                        storage.files()
+                                .read(Location.of(file))
+                                .orElseThrow(() -> FlowCutException.badInput(file, "no such file of classes"))))
+                .orElseGet(() -> ClassNames.split(config.names()).stream()
+                        .map(ClassDefinitions.Definition::of)
+                        .toList());
+        if (config.byText()) {
+            return new ClassDefinitions(listed, List.of());
+        }
+        List<String> shown = readExamples(config.examples());
+        if (!listed.isEmpty() && listed.stream().noneMatch(one -> shown.contains(one.name()))) {
+            throw FlowCutException.badInput(
+                    config.examples(), "has no example of any of the classes, only of " + String.join(", ", shown));
+        }
+        return new ClassDefinitions(
+                listed.isEmpty()
+                        ? ClassNames.check(shown, config.examples()).stream()
+                                .map(ClassDefinitions.Definition::of)
+                                .toList()
+                        : listed,
+                examples);
+    }
+
+    /** Returns the classes that have examples, in order. Examples of "object" show what has no class. */
+    private List<String> readExamples(String given) {
+        Location folder = Location.of(given);
+        if (storage.files().stat(folder).filter(FileSystem.Entry::folder).isEmpty()) {
+            throw FlowCutException.badInput(given, "no such folder of examples");
+        }
+        Optional<Path> labels = folder.path().filter(DatasetOpener::isLabels);
+        Set<String> order = new LinkedHashSet<>();
+        if (labels.isPresent()) {
+            LabelledDataset dataset = new DatasetOpener(Optional.empty()).open(labels.get());
+            dataset.categories().forEach(category -> order.add(category.name()));
+            new ExampleExport(
+                            dataset,
+                            new DatasetPictures(
+                                    dataset, labels.get().toAbsolutePath().normalize(), storage))
+                    .namedByPeople(this::add);
+        } else {
+            ExampleFolder.read(storage.files(), folder, this::add);
+        }
+        List<String> shown = examples.stream()
+                .map(ClassDefinitions.Example::name)
+                .filter(name -> !name.equals(ClassNames.NONE))
+                .distinct()
+                .toList();
+        if (shown.isEmpty()) {
+            throw FlowCutException.badInput(
+                    given,
+                    labels.isPresent()
+                            ? "no track there was named by a person; name some in CVAT, and import them with --classes"
+                            : "no examples; expected a folder of images for each class, such as mouse/1.jpg");
+        }
+        order.retainAll(shown);
+        order.addAll(shown);
+        return List.copyOf(order);
+    }
+
+    private void add(String name, ObjectCrop crop) {
+        examples.add(new ClassDefinitions.Example(name, storage.artifacts().put("image/png", CropFiles.encode(crop))));
+    }
+}

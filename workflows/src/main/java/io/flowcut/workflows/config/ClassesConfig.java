@@ -1,0 +1,97 @@
+package io.flowcut.workflows.config;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.Settings.Section;
+import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.Optional;
+
+/**
+ * How tracks get class names: by text, by example or by cluster. By default they get none.
+ *
+ * @param definitions the classes with their phrases or examples, which are read once when the job is submitted
+ */
+@Section("classes")
+public record ClassesConfig(
+        @Setting(
+                "the classes in the order of their numbers, such as person,car,dog; or a YAML file that gives phrases for each")
+        String names,
+
+        @Setting(
+                "names tracks by example instead of by text: a folder of CLASS/*.jpg, or an output folder in which people named tracks")
+        String examples,
+
+        @Setting(
+                value = "groups the tracks into this many clusters by their appearance; 0 = no clusters",
+                min = 0,
+                max = 1000)
+        int clusters,
+
+        @Setting(
+                value = "the model that names tracks by text: SigLIP 2, by its name in the model cache",
+                pattern = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
+        String model,
+
+        @Setting("by text: phrases that compete with the classes; a track that fits one of them best has no class")
+        String background,
+
+        @Setting(
+                value = "by example: a track has no class if its cosine similarity to every example is lower",
+                min = -1,
+                max = 1)
+        double minSimilarity,
+
+        @Setting("keeps the tracks that have no class, as \"object\"; otherwise they are left out")
+        boolean keepUnnamed,
+
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ArtifactRef> definitions) {
+
+    /** The last three background phrases catch real objects that are none of the classes: a class beats them only where it fits. */
+    public static final ClassesConfig DEFAULT = new ClassesConfig(
+            "",
+            "",
+            0,
+            "siglip2-base-patch16-224",
+            "smoke,water splash,water,sky,shadow,plant,wall,building,road,rock,fence,text,animal,vehicle,something",
+            0.65,
+            false,
+            Optional.empty());
+
+    public ClassesConfig {
+        definitions = definitions == null ? Optional.empty() : definitions;
+        if (!isFile(names)) {
+            ClassNames.check(ClassNames.split(names), "classes.names");
+        }
+        if (clusters > 0 && !(names.isEmpty() && examples.isEmpty())) {
+            throw new FlowCutException(
+                    ErrorType.CONFIG,
+                    "classes.clusters: clusters are for tracks without names; leave out the classes and examples");
+        }
+    }
+
+    private static boolean isFile(String names) {
+        return names.matches("(?is).*\\.ya?ml");
+    }
+
+    /** The YAML file that {@link #names} stands for, if it is no list. */
+    public Optional<String> file() {
+        return Optional.of(names).filter(ClassesConfig::isFile);
+    }
+
+    /** Whether tracks are named at all. */
+    public boolean enabled() {
+        return !names.isEmpty() || !examples.isEmpty() || clusters > 0;
+    }
+
+    /** Whether {@link #model} names them. Otherwise the features that ship with FlowCut do, which are not worth a GPU. */
+    public boolean byText() {
+        return !names.isEmpty() && examples.isEmpty();
+    }
+
+    public ClassesConfig with(ArtifactRef read) {
+        return new ClassesConfig(
+                names, examples, clusters, model, background, minSimilarity, keepUnnamed, Optional.of(read));
+    }
+}

@@ -1,0 +1,18 @@
+package io.flowcut.workflows.dataset;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * What naming made of the tracks of a dataset, as run.json says it.
+ *
+ * @param namedBy the network that named them
+ * @param tracks by class, in the order of the class numbers
+ * @param leftOut tracks that were none of the classes
+ */
+public record ClassCounts(String namedBy, Map<String, Long> tracks, long leftOut) {
+    public ClassCounts {
+        tracks = Collections.unmodifiableMap(new LinkedHashMap<>(tracks));
+    }
+}

@@ -1,0 +1,36 @@
+package io.flowcut.workflows.video;
+
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.temporal.activity.ActivityInterface;
+import io.temporal.activity.ActivityMethod;
+
+/** The steps that give tracks their classes. */
+@ActivityInterface
+public interface ClassActivities {
+
+    /** The step of {@link #embedTracks} in statistics. */
+    String EMBEDDINGS = "embeddings";
+
+    /** @param video with its tracks as they were matched */
+    record NamingRequest(VideoResult video, PipelineConfig config) {}
+
+    /** @param outcomes of all videos, after {@link #nameTracks} */
+    record ClusterRequest(ArtifactRef outcomes, PipelineConfig config) {}
+
+    /** Whether all that {@link #embedTracks} computes is stored. It runs no network. */
+    @ActivityMethod
+    boolean hasEmbeddings(NamingRequest request);
+
+    /** Embeds the tracks, and the phrases or examples of the classes. What is stored is not computed again. */
+    @ActivityMethod
+    StepStats embedTracks(NamingRequest request);
+
+    /** The video with a class for each track, and without the tracks that have none. It runs no network. */
+    @ActivityMethod
+    VideoResult nameTracks(NamingRequest request);
+
+    /** Clusters the tracks of all videos together; returns the outcomes with each track named after its cluster. */
+    @ActivityMethod
+    ArtifactRef clusterTracks(ClusterRequest request);
+}

@@ -1,0 +1,14 @@
+package io.flowcut.workflows.video;
+
+import io.flowcut.workflows.ArtifactRef;
+
+/**
+ * How the tracks of a video were named.
+ *
+ * @param model name of the network that embedded them
+ * @param classes the definitions of the classes, in the order of their numbers
+ * @param embeddings JSON lines: the embedding of each track, in the order of the tracks
+ * @param sources list of what the names were made from, which is to be kept with them
+ * @param leftOut tracks that were none of the classes, and are not in the labels
+ */
+public record Naming(String model, ArtifactRef classes, ArtifactRef embeddings, ArtifactRef sources, int leftOut) {}
