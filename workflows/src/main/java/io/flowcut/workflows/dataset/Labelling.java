@@ -180,7 +180,7 @@ public abstract class Labelling<R> implements LabellingControls {
             VideoInfo video = outcome.result().get().info();
             latestFailures.removeIf(
                     failure -> failure.videoId().equals(video.source().videoId()));
-            frames += video.frames();
+            frames += video.labelled().count();
             failedVideos -= retryOf.isPresent() ? 1 : 0;
             return;
         }

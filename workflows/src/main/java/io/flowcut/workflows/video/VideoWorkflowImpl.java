@@ -131,7 +131,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                 request.resumeFrom().isPresent() ? request.resumeFrom().get() : probe(request, stubs);
         VideoInfo info = state.info();
         status.resumeClock(state.startedMillis());
-        frames = info.frames();
+        frames = info.view().frames();
 
         status.stage("chunks");
         ChunkRequest all = new ChunkRequest(info, new FrameRange(0, info.frames()), config);

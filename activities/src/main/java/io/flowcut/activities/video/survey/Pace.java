@@ -29,7 +29,10 @@ public final class Pace {
 
     private static final int SLOW_FRAMES = 3;
 
-    /** Frames a second from which any step is a span. */
+    /** A longer step is stillness: at a larger stride there would be nothing but more noise. */
+ private static final int LONGEST_STEP = 32;
+
+ /** Frames a second from which any step is a span. */
     private static final double HIGH_RATE = 100;
 
     /** Motion that is too small to be measured here is still seen so many times a second. */
@@ -94,8 +97,7 @@ public final class Pace {
         List<Integer> spans = new ArrayList<>();
         for (int first = 0; first < count; ) {
             int end = first;
-            // The end of the video cuts the last step short.
-            while (end < count && (starts[end + 1] - starts[end] >= SLOW_FRAMES || (end == count - 1 && end > first))) {
+            while (end < count && isSlow(starts[end + 1] - starts[end], end == count - 1, end == first)) {
                 end++;
             }
             boolean slow = rate >= HIGH_RATE || end - first >= Math.min(SLOW_STEPS, count);
@@ -107,7 +109,12 @@ public final class Pace {
                 }
             }
         }
-        return IntStream.concat(spans.stream().mapToInt(start -> start), Arrays.stream(starts, count, count + 1))
-                .toArray();
+        spans.add(distinct.length);
+        return spans.stream().mapToInt(start -> start).toArray();
+    }
+
+    /** The last step is ended by the video and not by motion, so it only goes on with what came before it. */
+    private static boolean isSlow(int frames, boolean last, boolean firstOfRun) {
+        return frames <= LONGEST_STEP && (last ? !firstOfRun : frames >= SLOW_FRAMES);
     }
 }
