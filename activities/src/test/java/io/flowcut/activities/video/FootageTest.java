@@ -188,10 +188,14 @@ class FootageTest {
 
     @Test
     void motionTooSmallToBeMeasuredIsNoSlowMotion() throws Exception {
-        assertThat(probe(video(20, frame -> scene(WIDTH, HEIGHT, 0.05 * frame)), "").footage().stride()).isEqualTo(1);
+        assertThat(probe(video(20, frame -> scene(WIDTH, HEIGHT, 0.05 * frame)), "")
+                        .footage()
+                        .stride())
+                .isEqualTo(1);
     }
 
-    @ParameterizedTest @CsvSource({"pq.mp4, PQ", "hlg.mov, HLG"})
+    @ParameterizedTest
+    @CsvSource({"pq.mp4, PQ", "hlg.mov, HLG"})
     void hdrLooksLikeItsSdrTwinAndKeepsTheDigestOfItsFile(String file, String kind) throws IOException {
         Path cases = Golden.shared().resolve("cases/hdr").toAbsolutePath();
         RgbImage sdr = frame(probe(cases.resolve("sdr.mp4"), ""), 2);

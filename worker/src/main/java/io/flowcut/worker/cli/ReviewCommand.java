@@ -4,7 +4,9 @@ import io.flowcut.activities.dataset.LabelFiles;
 import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.dataset.LabelRun.SourceVideo;
 import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.dataset.RunFootage;
 import io.flowcut.activities.dataset.benchmark.DatasetOpener;
+import io.flowcut.activities.dataset.benchmark.DatasetPart;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
@@ -59,7 +61,8 @@ final class ReviewCommand extends BaseCommand {
         if (worst < 1) {
             throw misused("--worst: " + worst + " is not a number of tracks");
         }
-        LabelledDataset dataset = new DatasetOpener(Optional.empty()).open(path);
+        LabelledDataset dataset = new DatasetPart(
+                new DatasetOpener(Optional.empty()).open(path), Optional.empty(), true, RunFootage.read(path));
         List<Doubt> doubts = DoubtfulTracks.worst(dataset, shots(), worst);
         PrintWriter text = terminal().out();
         doubts.forEach(text::println);

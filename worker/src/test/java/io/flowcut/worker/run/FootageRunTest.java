@@ -69,6 +69,31 @@ class FootageRunTest {
     }
 
     @Test
+    void aCorrectionOfARangeStaysWhenAllIsLabelledAndTakesNothingFromTheRest() throws IOException {
+        Path frames = Outputs.clip(folder.resolve("clip"), 12);
+        JsonNode part = label(frames, "out", "--end", "6f");
+        export("cvat", "part.zip");
+        Outputs.Run approved = Outputs.run(List.of(
+                "import",
+                folder.resolve("part.zip").toString(),
+                "--into",
+                folder.resolve("out").toString(),
+                "--approve"));
+        assertThat(approved.exitCode()).as(approved.err()).isZero();
+
+        JsonNode all = label(frames, "out").get("annotations");
+
+        assertThat(all.at("/0/score").asDouble()).isEqualTo(1);
+        assertThat(all.at("/0/segmentations")).isEqualTo(part.at("/annotations/0/segmentations"));
+        Rle last = mask(all.at("/0/segmentations/5"));
+        assertThat(all).anySatisfy(rest -> {
+            assertThat(rest.at("/segmentations/5").isNull()).isTrue();
+            assertThat(rest.at("/segmentations/6").isObject()).isTrue();
+            assertThat(mask(rest.at("/segmentations/6")).iou(last)).isGreaterThan(0.5);
+        });
+    }
+
+    @Test
     void aPreviewLabelsTheMiddleEstimatesTheWholeAndLeavesEarlierLabelsAlone() throws IOException {
         Path frames = Outputs.clip(folder.resolve("clip"), 130);
         Path earlier =

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The corrections of an output folder, a file in {@code checked/} for each video that has any. They belong to the content of a video: the
@@ -141,7 +142,14 @@ public final class CheckedTracks {
     public void put(VideoInfo video, Corrections corrections) {
         String id = video.source().videoId();
         String free = stored.containsKey(id) ? id + "." + video.digest().substring(0, DIGEST_DIGITS) : id;
-        put(name(video).orElse(free), Video.of(video), corrections);
+        Set<Integer> edges = new HashSet<>(of(video).edges());
+        IntStream.of(video.labelled().first(), video.labelled().end())
+                .filter(edge -> edge > 0 && edge < video.frames())
+                .forEach(edges::add);
+        put(
+                name(video).orElse(free),
+                Video.of(video),
+                new Corrections(corrections.tracks(), corrections.removed(), corrections.left(), edges));
     }
 
     private void put(String name, Video video, Corrections corrections) {

@@ -2,6 +2,7 @@ package io.flowcut.activities.dataset.correction;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.dataset.correction.Corrections.CheckedTrack;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.storage.FileSystem;
@@ -22,7 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param video null in a file of format 2 or before, which only its name ties to a video
  */
 record CorrectionFile(
-        @Nullable Video video, List<CheckedTrack> tracks, List<List<TrackMask>> removed, Set<String> left) {
+        @Nullable Video video,
+        List<CheckedTrack> tracks,
+        List<List<TrackMask>> removed,
+        Set<String> left,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        Set<Integer> edges) {
     /**
      * The video that corrections were made on.
      *
@@ -44,7 +51,12 @@ record CorrectionFile(
     }
 
     CorrectionFile(Video video, Corrections corrections) {
-        this(video, corrections.tracks(), corrections.removed(), new TreeSet<>(corrections.left()));
+        this(
+                video,
+                corrections.tracks(),
+                corrections.removed(),
+                new TreeSet<>(corrections.left()),
+                corrections.edges());
     }
 
     /**
@@ -69,6 +81,6 @@ record CorrectionFile(
     }
 
     Corrections corrections() {
-        return new Corrections(tracks, removed, left);
+        return new Corrections(tracks, removed, left, edges == null ? Set.of() : edges);
     }
 }

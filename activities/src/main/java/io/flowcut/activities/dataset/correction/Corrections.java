@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToIntBiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,8 +29,10 @@ import java.util.stream.Stream;
  * @param tracks tracks that people corrected, drew or approved
  * @param removed masks of the tracks that these replaced, and of those that people deleted
  * @param left digests of the tracks that people saw and left as they are
+ * @param edges frames at which a labelled range began or ended when people corrected it; they saw no labels beyond these
  */
-public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> removed, Set<String> left) {
+public record Corrections(
+        List<CheckedTrack> tracks, List<List<TrackMask>> removed, Set<String> left, Set<Integer> edges) {
     /** What FlowCut's own tracks are called, and those that people gave no class. */
     public static final String OBJECT = ClassNames.NONE;
 
@@ -56,6 +60,13 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
 
     public Corrections {
         tracks = distinct(tracks);
+        // JSON of videos that were labelled whole has none.
+        edges = edges == null ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(edges));
+    }
+
+    /** Corrections of a video that was labelled whole. */
+    public Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> removed, Set<String> left) {
+        this(tracks, removed, left, Set.of());
     }
 
     /** Earlier versions stored the pieces of a cut track one by one, with the same number. */
@@ -96,9 +107,7 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
         Set<Integer> ids = new HashSet<>(all.stream().map(Track::id).toList());
         List<Track> homeless = new ArrayList<>();
         for (Track track : found) {
-            if (left.contains(digest(track)) || !isKnown(track)) {
-                (ids.add(track.id()) ? all : homeless).add(track);
-            }
+            unreplaced(track).forEach(piece -> (ids.add(piece.id()) ? all : homeless).add(piece));
         }
         int free = 1;
         for (Track track : homeless) {
@@ -109,6 +118,25 @@ public record Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> remov
         }
         all.sort((a, b) -> Integer.compare(a.id(), b.id()));
         return all;
+    }
+
+    /** What stays of a track that was found. A correction of ten seconds does not take its object out of the rest of the video. */
+    private List<Track> unreplaced(Track track) {
+        if (left.contains(digest(track))) {
+            return List.of(track);
+        }
+        Map<Long, List<TrackMask>> pieces = track.masks().stream()
+                .collect(Collectors.groupingBy(
+                        mask -> edges.stream()
+                                .filter(edge -> edge <= mask.frame())
+                                .count(),
+                        TreeMap::new,
+                        Collectors.toList()));
+        List<Track> kept = pieces.values().stream()
+                .map(masks -> new Track(track.id(), track.score(), masks, track.named()))
+                .filter(piece -> left.contains(digest(piece)) || !isKnown(piece))
+                .toList();
+        return kept.size() == pieces.size() ? List.of(track) : kept;
     }
 
     /** A person's name always wins. Where they gave none, the track has the class that was found for the same object. */

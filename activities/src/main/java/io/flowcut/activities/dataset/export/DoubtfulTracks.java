@@ -42,8 +42,9 @@ public final class DoubtfulTracks {
         PriorityQueue<Doubt> worst = new PriorityQueue<>(order);
         for (LabelledVideo video : dataset.videos()) {
             List<Integer> cuts = shots.getOrDefault(video.name(), List.of(0));
+            int[] labelled = dataset.labelledFrames(video);
             dataset.tracks(video, track -> {
-                Doubt doubt = judge(video, track, cuts);
+                Doubt doubt = judge(video, labelled, track, cuts);
                 if (doubt.doubt() > 0 && track.score() < 1) {
                     worst.add(doubt);
                 }
@@ -55,7 +56,7 @@ public final class DoubtfulTracks {
         return worst.stream().sorted(order.reversed()).toList();
     }
 
-    private static Doubt judge(LabelledVideo video, LabelledTrack track, List<Integer> shots) {
+    private static Doubt judge(LabelledVideo video, int[] labelled, LabelledTrack track, List<Integer> shots) {
         List<TrackMask> masks = track.masks();
         TrackMask first = masks.get(0);
         TrackMask last = masks.get(masks.size() - 1);
@@ -80,7 +81,7 @@ public final class DoubtfulTracks {
             doubt += Math.min(1, Math.log(growth) / 2);
             why.add(String.format(Locale.ROOT, "size changes %.1f times at frame %d", growth, grows));
         }
-        if (masks.size() < Math.min(SHORT, video.frames())) {
+        if (masks.size() < Math.min(SHORT, labelled.length)) {
             doubt += 1 - (double) masks.size() / SHORT;
             why.add("only " + masks.size() + " frames");
         }
@@ -91,7 +92,7 @@ public final class DoubtfulTracks {
         if (shots.contains(last.frame() + 1)) {
             doubt += 0.1;
             why.add("is cut off by the end of its shot");
-        } else if (last.frame() < video.frames() - 1 && isInside(last, video)) {
+        } else if (last.frame() < labelled[labelled.length - 1] && isInside(last, video)) {
             doubt += 0.25;
             why.add("is lost in the middle of the image");
         }

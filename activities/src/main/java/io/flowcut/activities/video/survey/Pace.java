@@ -1,7 +1,6 @@
 package io.flowcut.activities.video.survey;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -30,9 +29,9 @@ public final class Pace {
     private static final int SLOW_FRAMES = 3;
 
     /** A longer step is stillness: at a larger stride there would be nothing but more noise. */
- private static final int LONGEST_STEP = 32;
+    private static final int LONGEST_STEP = 32;
 
- /** Frames a second from which any step is a span. */
+    /** Frames a second from which any step is a span. */
     private static final double HIGH_RATE = 100;
 
     /** Motion that is too small to be measured here is still seen so many times a second. */
