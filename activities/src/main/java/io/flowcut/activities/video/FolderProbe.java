@@ -20,6 +20,7 @@ final class FolderProbe {
     private static final int NAMED = 3;
 
     private final Storage storage;
+    private final boolean decodes;
     private final PictureDecoder decoder = new PictureDecoder();
     private final LevelRange levels = new LevelRange();
 
@@ -34,8 +35,12 @@ final class FolderProbe {
     private boolean turned;
     private boolean unusual;
 
-    /** @param whole whether all frames and pixels are wanted */
-    FolderProbe(Storage storage, boolean whole) {
+    /**
+     * @param decodes whether every frame is decoded, which finds damage that the structure of a file does not show
+     * @param whole whether all frames and pixels are wanted
+     */
+    FolderProbe(Storage storage, boolean decodes, boolean whole) {
+        this.decodes = decodes;
         survey = whole ? Optional.of(new Survey()) : Optional.empty();
         this.storage = storage;
     }
@@ -102,9 +107,9 @@ final class FolderProbe {
                     || (stored.first != null && !stored.first.equals(seen.stored()))) {
                 survey = Optional.empty();
             }
-            if (survey.isPresent()) {
+            if (decodes && !levels.isNarrow()) {
                 RgbImage image = decoder.decode(file, content, PictureReading.AS_STORED, WorkingFrames.LARGEST);
-                survey.get().add(SmallPicture.of(image), Orientation.AS_STORED);
+                survey.ifPresent(one -> one.add(SmallPicture.of(image), Orientation.AS_STORED));
             }
         } catch (FlowCutException e) {
             if (e.type() != ErrorType.BAD_INPUT) {

@@ -7,6 +7,7 @@ import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Area;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
@@ -132,21 +133,27 @@ public final class VideoProber {
             cache.remember(state, found.probed(), found.index(), found.view());
             return found.probed().info(source, found.index(), found.view());
         };
-        if (entry.folder()) {
-            return finish.apply(new FolderProbe(storage, whole).probe(files, framesSeen));
-        }
+        Function<FileProbe.Effort, Result> read = effort -> entry.folder()
+                ? new FolderProbe(storage, effort == FileProbe.Effort.DECODE, whole).probe(files, framesSeen)
+                : new FileProbe(storage, entry, selection, framesSeen).probe(effort);
         if (!whole) {
-            Result listed = new FileProbe(storage, entry, selection, framesSeen).probe(FileProbe.Effort.LIST);
+            Result listed = read.apply(FileProbe.Effort.LIST);
+            // A wrong choice is refused here, and not taken for damage below.
+            FrameSize size = listed.size();
+            selection.layout(
+                    selection.frames(listed.index().frames(), listed.index()::seconds),
+                    size,
+                    new Area(0, 0, size.width(), size.height()));
             try {
                 return finish.apply(listed);
             } catch (FlowCutException e) {
                 if (e.type() != ErrorType.BAD_INPUT) {
                     throw e;
                 }
-                LOG.info("{}; its packets do not tell its frames, so all of it is decoded", e.getMessage());
+                LOG.info("{}; all frames are decoded to find those that are whole", e.getMessage());
             }
         }
-        return finish.apply(new FileProbe(storage, entry, selection, framesSeen).probe(FileProbe.Effort.DECODE));
+        return finish.apply(read.apply(FileProbe.Effort.DECODE));
     }
 
     /**
