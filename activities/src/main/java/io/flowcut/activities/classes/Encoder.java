@@ -12,7 +12,12 @@ public interface Encoder extends AutoCloseable {
     ModelUse model();
 
     /** The mean embedding of one or more views of an object. */
-    Embedding embed(List<ObjectCrop> views);
+    default Embedding embed(List<ObjectCrop> views) {
+        return embedEach(List.of(views)).get(0);
+    }
+
+    /** The same for each of some objects, which may be faster than one by one. No result depends on the other objects. */
+    List<Embedding> embedEach(List<List<ObjectCrop>> objects);
 
     @Override
     void close();

@@ -35,8 +35,10 @@ public final class ShippedEncoder implements Encoder {
     }
 
     @Override
-    public Embedding embed(List<ObjectCrop> views) {
-        return Embedding.mean(views.stream().map(this::embed).toList());
+    public List<Embedding> embedEach(List<List<ObjectCrop>> objects) {
+        return objects.stream()
+                .map(views -> Embedding.mean(views.stream().map(this::embed).toList()))
+                .toList();
     }
 
     private Embedding embed(ObjectCrop crop) {

@@ -50,14 +50,24 @@ public final class SiglipEncoder implements TextEncoder {
     }
 
     @Override
-    public Embedding embed(List<ObjectCrop> views) {
-        List<RgbImage> images = views.stream().map(ObjectCrop::faded).toList();
-        ImageTensor tensors = new ImageTensor(model.card().input());
-        List<float[]> vectors = model.run(
-                views.size() + " images",
-                siglip -> siglip.embedImages(
-                        tensors.of(images, siglip.side(), siglip.side()), patchWeights(views, siglip.grid())));
-        return Embedding.mean(vectors.stream().map(Embedding::of).toList());
+    public List<Embedding> embedEach(List<List<ObjectCrop>> objects) {
+        return model
+                .run(
+                        objects.size() + " objects",
+                        siglip -> siglip.embedImages(objects.stream()
+                                .map(views -> images(views, siglip))
+                                .toList()))
+                .stream()
+                .map(vectors ->
+                        Embedding.mean(vectors.stream().map(Embedding::of).toList()))
+                .toList();
+    }
+
+    private Siglip.Images images(List<ObjectCrop> views, Siglip siglip) {
+        List<RgbImage> faded = views.stream().map(ObjectCrop::faded).toList();
+        return new Siglip.Images(
+                new ImageTensor(model.card().input()).of(faded, siglip.side(), siglip.side()),
+                patchWeights(views, siglip.grid()));
     }
 
     private static float[] patchWeights(List<ObjectCrop> views, int grid) {

@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -35,8 +34,8 @@ public final class TrackEmbeddings {
     /** More views named no more tracks rightly. */
     private static final int VIEWS = 2;
 
-    /** Tracks whose crops are cut in one pass through the video. */
-    private static final int BATCH = 32;
+    /** Tracks whose crops are cut in one pass through the video, and embedded together: the most that a kill costs. */
+    static final int BATCH = 16;
 
     private final ArtifactStore store;
     private final Encoder encoder;
@@ -92,11 +91,12 @@ public final class TrackEmbeddings {
         for (int first = 0; first < missing.size(); first += BATCH) {
             List<Keyed> batch = missing.subList(first, Math.min(missing.size(), first + BATCH));
             Map<Keyed, List<ObjectCrop>> crops = crops(batch, video, progress);
-            for (Keyed track : batch) {
-                Embedding embedding = encoder.embed(Objects.requireNonNull(crops.get(track)));
-                store.link(track.key().hex(), StoredJson.write(store, embedding));
-                progress.finished(0);
+            List<Embedding> embeddings =
+                    encoder.embedEach(batch.stream().map(crops::get).toList());
+            for (int i = 0; i < batch.size(); i++) {
+                store.link(batch.get(i).key().hex(), StoredJson.write(store, embeddings.get(i)));
             }
+            progress.finished(0);
         }
     }
 

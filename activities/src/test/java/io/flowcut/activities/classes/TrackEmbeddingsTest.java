@@ -22,13 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TrackEmbeddingsTest {
     private static final int SIDE = 64;
 
     private final List<Integer> framesRead = new ArrayList<>();
-    private int tracksLeft;
+    private int batchesLeft;
 
     private final Encoder encoder = new Encoder() {
         @Override
@@ -42,11 +43,13 @@ class TrackEmbeddingsTest {
         }
 
         @Override
-        public Embedding embed(List<ObjectCrop> views) {
-            if (tracksLeft-- == 0) {
+        public List<Embedding> embedEach(List<List<ObjectCrop>> objects) {
+            if (batchesLeft-- == 0) {
                 throw new IllegalStateException("killed");
             }
-            return Embedding.of(new float[] {1, views.get(0).faded().pixels()[0]});
+            return objects.stream()
+                    .map(views -> Embedding.of(new float[] {1, views.size()}))
+                    .toList();
         }
 
         @Override
@@ -85,33 +88,36 @@ class TrackEmbeddingsTest {
                         .toList());
     }
 
-    private TrackEmbeddings of(ArtifactStore store, Track... tracks) {
-        ArtifactRef stored = JsonLines.store(store, List.of(tracks));
+    private TrackEmbeddings of(ArtifactStore store, List<Track> tracks) {
+        ArtifactRef stored = JsonLines.store(store, tracks);
         VideoInfo info = new VideoInfo(
                 new VideoSource("v", "file:/v", Optional.empty()), "0".repeat(64), 20, SIDE, SIDE, stored, List.of());
         return new TrackEmbeddings(
-                store, new VideoResult(info, stored, stored, stored, 0, tracks.length, 0, List.of()), encoder);
+                store, new VideoResult(info, stored, stored, stored, 0, tracks.size(), 0, List.of()), encoder);
     }
 
     @Test
     void afterAKillOnlyTheTracksThatWereNotStoredAreEmbeddedFromTheLargestMaskOfEachHalf() {
         ArtifactStore store = new MemoryStore();
-        Track early = track(2, 0, 5, 9, 9, 3);
+        List<Track> early = IntStream.range(0, TrackEmbeddings.BATCH)
+                .mapToObj(i -> track(2 + i, 0, 5, 9 + i, 9, 3))
+                .toList();
         Track late = track(1, 10, 60, 4, 2, 7);
-        TrackEmbeddings both = of(store, late, early);
+        TrackEmbeddings all =
+                of(store, Stream.concat(Stream.of(late), early.stream()).toList());
 
-        tracksLeft = 1;
-        assertThatThrownBy(() -> both.compute(this::frames, frames -> {})).hasMessage("killed");
+        batchesLeft = 1;
+        assertThatThrownBy(() -> all.compute(this::frames, frames -> {})).hasMessage("killed");
 
         assertThat(framesRead).containsExactly(1, 2, 10, 13);
-        assertThat(both.areStored()).isFalse();
+        assertThat(all.areStored()).isFalse();
         assertThat(of(store, early).areStored()).isTrue();
 
         framesRead.clear();
-        tracksLeft = 1;
-        both.compute(this::frames, frames -> {});
+        batchesLeft = 1;
+        all.compute(this::frames, frames -> {});
 
         assertThat(framesRead).containsExactly(10, 13);
-        assertThat(both.stored()).hasSize(2);
+        assertThat(all.stored()).hasSize(early.size() + 1);
     }
 }

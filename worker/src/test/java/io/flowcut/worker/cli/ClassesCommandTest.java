@@ -57,8 +57,11 @@ class ClassesCommandTest extends CommandTest {
         }
 
         @Override
-        public Embedding embed(List<ObjectCrop> views) {
-            ObjectCrop crop = views.get(0);
+        public List<Embedding> embedEach(List<List<ObjectCrop>> objects) {
+            return objects.stream().map(views -> colour(views.get(0))).toList();
+        }
+
+        private Embedding colour(ObjectCrop crop) {
             embedded.add("a crop");
             float[] sum = new float[3];
             for (int i = 0; i < crop.image().pixels().length; i++) {

@@ -9,8 +9,11 @@ import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.WeightsFile;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The vision transformer, which ends in attention pooling. Weights have the names that they have on the Hugging Face hub. */
 final class ImageTower extends Layer {
@@ -22,7 +25,6 @@ final class ImageTower extends Layer {
     private final Parameter patches;
     private final Parameter patchBias;
     private final Parameter positions;
-    private final List<EncoderBlock> blocks = new ArrayList<>();
     private final LayerNormalization last;
     private final Parameter probe;
     private final Parameter projections;
@@ -39,9 +41,6 @@ final class ImageTower extends Layer {
         patches = weight("vision_model.embeddings.patch_embedding.weight", NOTHING, width, 3, patch, patch);
         patchBias = weight("vision_model.embeddings.patch_embedding.bias", NOTHING, width);
         positions = weight("vision_model.embeddings.position_embedding.weight", NOTHING, (long) grid * grid, width);
-        for (int i = 0; i < config.layers(); i++) {
-            blocks.add(part("vision_model.encoder.layers." + i, new EncoderBlock(config)));
-        }
         last = part("vision_model.post_layernorm", config.normalization());
         probe = weight("vision_model.head.probe", NOTHING, 1, 1, width);
         projections = weight("vision_model.head.attention.in_proj_weight", NOTHING, 3L * width, width);
@@ -52,22 +51,52 @@ final class ImageTower extends Layer {
     }
 
     /**
-     * @param images (B, 3, H, W), normalised
-     * @param weights (B, 1, 1, patches): what the pooling's attention to each patch is multiplied by
-     * @return (B, 1, C)
+     * The embedding of each image, batch by batch. To be called once.
+     *
+     * @param pass owns the weights
      */
-    NDArray embed(Pass pass, NDArray images, NDArray weights) {
-        NDArray x = Conv2d.conv2d(images, pass.weight(patches), pass.weight(patchBias), patch)
+    List<List<float[]>> embed(Pass pass, Path weights, List<Siglip.Images> batches) {
+        allocate(pass.manager());
+        WeightsFile.load(weights, arrays());
+        List<NDArray> tokens = new ArrayList<>();
+        batches.forEach(batch -> tokens.add(pass.apart(pass.constant(batch.pixels()), this::patchTokens)));
+        EncoderBlock.applyAll(pass, config, weights, "vision_model", tokens);
+        List<List<float[]>> embeddings = new ArrayList<>();
+        for (Siglip.Images batch : batches) {
+            int count = batch.pixels().length(0);
+            NDArray result = pass.apart(
+                    tokens.get(embeddings.size()),
+                    (part, x) -> head(
+                            part,
+                            x,
+                            part.constant(
+                                    batch.patchWeights(),
+                                    count,
+                                    1,
+                                    1,
+                                    x.getShape().get(1))));
+            embeddings.add(IntStream.range(0, count)
+                    .mapToObj(i -> result.get(i).toFloatArray())
+                    .toList());
+        }
+        return embeddings;
+    }
+
+    /** (B, 3, H, W) to (B, patches, C). */
+    private NDArray patchTokens(Pass pass, NDArray images) {
+        return Conv2d.conv2d(images, pass.weight(patches), pass.weight(patchBias), patch)
                 .singletonOrThrow()
                 .reshape(images.getShape().get(0), config.width(), -1)
                 .swapAxes(1, 2)
                 .add(pass.exact(positions));
-        for (EncoderBlock block : blocks) {
-            try (NDArray input = x) {
-                x = block.apply(pass, input);
-            }
-        }
-        x = pool(pass, last.apply(pass, x), weights);
+    }
+
+    /**
+     * @param weights (B, 1, 1, patches): what the pooling's attention to each patch is multiplied by
+     * @return (B, 1, C)
+     */
+    private NDArray head(Pass pass, NDArray tokens, NDArray weights) {
+        NDArray x = pool(pass, last.apply(pass, tokens), weights);
         return x.add(feedForward.apply(pass, pooledNormalization.apply(pass, x)));
     }
 

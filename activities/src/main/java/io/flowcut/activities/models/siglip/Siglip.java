@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.siglip;
 
-import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,8 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * SigLIP 2 from the weights that its authors published. Embeddings are not normalised; the logit of a pair is the cosine of its embeddings
@@ -30,11 +27,17 @@ public final class Siglip implements AutoCloseable {
     private final JsonNode vision;
     private final JsonNode text;
 
-    /** Loaded for the first image: a new list of classes needs none. */
-    private @Nullable ImageTower images;
+    /**
+     * A batch of images.
+     *
+     * @param pixels (B, 3, side, side), normalised
+     * @param patchWeights above 0, image by image and row by row: how much each patch counts when they are pooled. Equal weights give the
+     *     authors' embedding
+     */
+    public record Images(Tensor pixels, float[] patchWeights) {}
 
     /**
-     * Reads the configuration, and no weights yet.
+     * Reads the configuration. Weights are read by each call, and none stay in memory.
      *
      * @param weights model.safetensors, with config.json and tokenizer.json beside it
      */
@@ -70,36 +73,12 @@ public final class Siglip implements AutoCloseable {
         return Math.exp(WeightsFile.rows(weights, "logit_scale", new long[1]).values()[0]);
     }
 
-    /**
-     * The embedding of each image, or of a part of it.
-     *
-     * @param batch (B, 3, side, side), normalised
-     * @param patchWeights above 0, image by image and row by row: how much each patch counts when they are pooled. Equal weights give the
-     *     authors' embedding
-     */
-    public List<float[]> embedImages(Tensor batch, float[] patchWeights) {
-        ImageTower tower = images();
-        int count = batch.length(0);
-        return compute(pass -> {
-            NDArray embeddings = tower.embed(
-                    pass, pass.constant(batch), pass.constant(patchWeights, count, 1, 1, patchWeights.length / count));
-            return IntStream.range(0, count)
-                    .mapToObj(i -> embeddings.get(i).toFloatArray())
-                    .toList();
-        });
+    /** The embedding of each image, or of a part of it. The result for a batch does not depend on the other batches. */
+    public List<List<float[]>> embedImages(List<Images> batches) {
+        return compute(pass -> new ImageTower(TowerConfig.of(vision), patch(), grid()).embed(pass, weights, batches));
     }
 
-    private ImageTower images() {
-        if (images == null) {
-            ImageTower tower = new ImageTower(TowerConfig.of(vision), patch(), grid());
-            tower.allocate(manager);
-            WeightsFile.load(weights, tower.arrays());
-            images = tower;
-        }
-        return images;
-    }
-
-    /** The embedding of each phrase. A call takes seconds to read the tokenizer and the weights, so give it many. */
+    /** The embedding of each phrase. A call reads the tokenizer, so give it many. */
     public List<float[]> embedPhrases(List<String> phrases) {
         TowerConfig config = TowerConfig.of(text);
         int length = text.path("max_position_embeddings").asInt(64);

@@ -11,13 +11,10 @@ import io.flowcut.activities.models.layers.WeightsFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
- * The text transformer. It is three quarters of the weights and runs once for a list of classes, so it is never in memory whole: of the
- * vocabulary only the rows that the phrases use are read, and one block after the other takes all phrases.
+ * The text transformer. Its vocabulary is half of the model's file, and only the rows that the phrases use are read.
  */
 final class TextTower extends Layer {
 
@@ -62,19 +59,7 @@ final class TextTower extends Layer {
             Tensor rows = WeightsFile.rows(weights, "text_model.embeddings.token_embedding.weight", ids);
             batches.add(pass.constant(rows).reshape(-1, length, config.width()).addi(pass.exact(positions)));
         }
-        EncoderBlock block = new EncoderBlock(config);
-        block.allocate(pass.manager());
-        for (int layer = 0; layer < config.layers(); layer++) {
-            String prefix = "text_model.encoder.layers." + layer + ".";
-            Map<String, NDArray> named = new LinkedHashMap<>();
-            block.arrays().forEach((name, array) -> named.put(prefix + name, array));
-            WeightsFile.load(weights, named);
-            batches.replaceAll(tokens -> {
-                try (tokens) {
-                    return block.apply(pass, tokens);
-                }
-            });
-        }
+        EncoderBlock.applyAll(pass, config, weights, "text_model", batches);
         List<float[]> embeddings = new ArrayList<>();
         for (NDArray tokens : batches) {
             // The last token stands for the phrase, even though it is padding.

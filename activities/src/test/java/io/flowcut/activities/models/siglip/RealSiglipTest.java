@@ -75,7 +75,9 @@ class RealSiglipTest {
         Arrays.fill(weights, 1);
         Arrays.fill(weights, patches + 50, weights.length, 0.02f);
 
-        List<float[]> found = siglip.embedImages(new Tensor(new long[] {2, 3, 224, 224}, pixels), weights);
+        List<float[]> found = siglip.embedImages(List.of(
+                        new Siglip.Images(new Tensor(new long[] {2, 3, 224, 224}, pixels), weights)))
+                .get(0);
 
         assertThat(found.get(0)).containsExactly(expected.get("image").values(), offset(2e-4f));
         assertThat(found.get(1)).containsExactly(expected.get("part").values(), offset(2e-4f));

@@ -7,6 +7,7 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.install.ModelTrial.Finding;
 import io.flowcut.activities.video.RgbImage;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Whether a network relates images to words: it has to tell the colours of three squares. */
 final class ClassesTrial {
@@ -28,8 +29,11 @@ final class ClassesTrial {
     Finding run() {
         try (SiglipEncoder encoder = new SiglipEncoder(runtime, model)) {
             List<Embedding> phrases = encoder.embedPhrases(PHRASES);
+            List<Embedding> squares = encoder.embedEach(IntStream.range(0, PHRASES.size())
+                    .mapToObj(channel -> List.of(square(channel)))
+                    .toList());
             for (int channel = 0; channel < PHRASES.size(); channel++) {
-                int named = encoder.embed(List.of(square(channel))).nearest(phrases);
+                int named = squares.get(channel).nearest(phrases);
                 if (named != channel) {
                     return Finding.wrong("it takes a " + PHRASES.get(channel) + " for a " + PHRASES.get(named));
                 }
