@@ -31,7 +31,7 @@ public final class CropFiles {
         int side = ObjectCrop.SIDE;
         int[] colours = crop.image().buffered().getRGB(0, 0, side, side, null, 0, side);
         byte[] mask = crop.mask();
-        for (int i = 0; mask != null && i < colours.length; i++) {
+        for (int i = 0; i < colours.length; i++) {
             colours[i] = (isHigh(mask[i]) ? OPAQUE : FAINT) << 24 | (colours[i] & 0xffffff);
         }
         BufferedImage image = new BufferedImage(side, side, BufferedImage.TYPE_INT_ARGB);
@@ -66,7 +66,7 @@ public final class CropFiles {
                 opaque[i] = (byte) (isHigh(pixels[4 * i + 3]) ? 1 : 0);
             }
             Rle mask = Rle.encode(new BinaryMask(image.width(), image.height(), opaque));
-            return mask.area() == opaque.length ? ObjectCrop.whole(image) : ObjectCrop.of(image, mask);
+            return ObjectCrop.of(image, mask);
         }
     }
 

@@ -5,20 +5,18 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.activities.video.RgbImage;
 import java.util.Arrays;
-import java.util.Optional;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.Size;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A square image of one object, as the networks see it.
  *
  * @param image {@link #SIDE} pixels each way; grey beyond the frame
- * @param mask for each pixel, the share from 0 to 255 that belongs to the object; null where that is not known
+ * @param mask for each pixel, the share from 0 to 255 that belongs to the object
  */
-public record ObjectCrop(RgbImage image, byte @Nullable [] mask) {
+public record ObjectCrop(RgbImage image, byte[] mask) {
 
     public static final int SIDE = 224;
 
@@ -33,7 +31,7 @@ public record ObjectCrop(RgbImage image, byte @Nullable [] mask) {
     /** How much contrast the surroundings keep. With none, small and thin objects are not recognised; with all, the scene is named. */
     private static final float SURROUNDINGS = 0.5f;
 
-    /** @param mask not empty; it may have another resolution than the frame */
+    /** @param mask it may have another resolution than the frame; an empty one stands for the whole frame */
     public static ObjectCrop of(RgbImage frame, Rle mask) {
         Rle fitted = mask.resized(frame.width(), frame.height());
         if (fitted.area() == 0) {
@@ -50,12 +48,9 @@ public record ObjectCrop(RgbImage image, byte @Nullable [] mask) {
                 square(inside, frame, left, top, side, 0));
     }
 
-    /** An image that shows one object somewhere in it. */
+    /** An image that is cropped closely around one object. Taking all of it names more tracks rightly than weighting it by objectness. */
     public static ObjectCrop whole(RgbImage image) {
-        int side = Math.max(image.width(), image.height());
-        byte[] pixels =
-                square(image.pixels(), image, (image.width() - side) / 2, (image.height() - side) / 2, side, GREY);
-        return new ObjectCrop(new RgbImage(SIDE, SIDE, pixels), null);
+        return of(image, Rle.ofCounts(image.width(), image.height(), new int[] {0, image.width() * image.height()}));
     }
 
     /**
@@ -92,9 +87,6 @@ public record ObjectCrop(RgbImage image, byte @Nullable [] mask) {
 
     /** The image with the object's surroundings faded towards grey. */
     RgbImage faded() {
-        if (mask == null) {
-            return image;
-        }
         byte[] pixels = new byte[image.pixels().length];
         for (int i = 0; i < pixels.length; i++) {
             float kept = SURROUNDINGS + (1 - SURROUNDINGS) * (mask[i / 3] & 0xff) / 255;
@@ -103,16 +95,13 @@ public record ObjectCrop(RgbImage image, byte @Nullable [] mask) {
         return new RgbImage(SIDE, SIDE, pixels);
     }
 
-    /** The share of each patch of a square grid that the object covers, row by row; empty without a mask. */
-    Optional<float[]> coverage(int grid) {
-        if (mask == null) {
-            return Optional.empty();
-        }
+    /** The share of each patch of a square grid that the object covers, row by row. */
+    float[] coverage(int grid) {
         float[] shares = new float[grid * grid];
         float pixel = (float) shares.length / mask.length / 255;
         for (int i = 0; i < mask.length; i++) {
             shares[i / SIDE * grid / SIDE * grid + i % SIDE * grid / SIDE] += pixel * (mask[i] & 0xff);
         }
-        return Optional.of(shares);
+        return shares;
     }
 }

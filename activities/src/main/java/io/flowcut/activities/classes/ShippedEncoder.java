@@ -43,11 +43,10 @@ public final class ShippedEncoder implements Encoder {
 
     private Embedding embed(ObjectCrop crop) {
         Tensor image = new ImageTensor(CARD.input()).of(List.of(crop.faded()), ObjectCrop.SIDE, ObjectCrop.SIDE);
-        List<Tensor> outputs = network.run(image.toString(), graph -> graph.run(List.of(image)));
-        float[] tokens = outputs.get(0).values();
-        // In an example without a mask, objectness tells the object from its surroundings.
-        float[] weights = crop.coverage(ObjectCrop.SIDE / CARD.patch())
-                .orElse(outputs.get(1).values());
+        float[] tokens = network.run(image.toString(), graph -> graph.run(List.of(image)))
+                .get(0)
+                .values();
+        float[] weights = crop.coverage(ObjectCrop.SIDE / CARD.patch());
         float[] sum = new float[CARD.dimension()];
         for (int i = 0; i < tokens.length; i++) {
             sum[i % sum.length] += weights[i / sum.length] * tokens[i];

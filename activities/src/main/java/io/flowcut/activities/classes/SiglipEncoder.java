@@ -74,7 +74,7 @@ public final class SiglipEncoder implements TextEncoder {
         int patches = grid * grid;
         float[] weights = new float[views.size() * patches];
         for (int view = 0; view < views.size(); view++) {
-            float[] covered = views.get(view).coverage(grid).orElse(new float[patches]);
+            float[] covered = views.get(view).coverage(grid);
             for (int i = 0; i < patches; i++) {
                 weights[view * patches + i] = covered[i] + OUTSIDE;
             }

@@ -151,8 +151,10 @@
     context.lineWidth = 3;
     context.strokeStyle = "rgba(0,0,0,.75)";
     context.fillStyle = `rgb(${rgb.map((c) => Math.min(255, c + 60)).join(",")})`;
-    context.strokeText(text, x / n, Math.min(height - 4, y / n + 5));
-    context.fillText(text, x / n, Math.min(height - 4, y / n + 5));
+    const half = context.measureText(text).width / 2;
+    const centre = Math.max(half, Math.min(width - half, x / n));
+    context.strokeText(text, centre, Math.min(height - 4, y / n + 5));
+    context.fillText(text, centre, Math.min(height - 4, y / n + 5));
   };
   const draw = () => {
     const frame = video.frames[at];
