@@ -16,7 +16,7 @@ from torch.nn import functional as F
 import train_objectness as transformer
 from train_objectness import PATCH, WIDTH
 
-SCENES = 1200
+SCENES = 800
 HIDDEN = 128
 PLACE = 4  # numbers of an anchor, of which the first two are its row and column; a fifth says how sharp it is
 FAR = 8  # patches between two that are compared, at most

@@ -164,10 +164,10 @@ def quantised(network: Objectness) -> Callable[[Path], None]:
     )
 
 
-def export_objectness(out: Path) -> None:
+def export_objectness(backbone: Path, heads: Path, out: Path) -> None:
     # Trained models record this digest, so it is that of the backbone and the descriptors, without the other heads.
-    about = replace(OBJECTNESS, weights_sha256=model_folder.sha256(train_look.OBJECTNESS))
-    model_folder.write(out / "objectness", about, "onnx", quantised(Objectness(train_look.OBJECTNESS, HEADS_FILE)), [])
+    about = replace(OBJECTNESS, weights_sha256=model_folder.sha256(backbone))
+    model_folder.write(out / "objectness", about, "onnx", quantised(Objectness(backbone, heads)), [])
 
 
 def export_fusion(file: Path, out: Path) -> None:
@@ -183,13 +183,15 @@ def main(given: list[str]) -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--out", type=Path, default=SHIPPED, metavar="FOLDER", help="default: this checkout's program")
     networks = parser.add_subparsers(dest="network", required=True)
-    networks.add_parser("objectness")
+    objectness = networks.add_parser("objectness")
+    objectness.add_argument("--backbone", type=Path, default=train_look.OBJECTNESS, metavar="FILE")
+    objectness.add_argument("--heads", type=Path, default=HEADS_FILE, metavar="FILE")
     networks.add_parser("fusion").add_argument("file", type=Path)
     options = parser.parse_args(given)
     if options.network == "fusion":
         export_fusion(options.file, options.out)
     else:
-        export_objectness(options.out)
+        export_objectness(options.backbone, options.heads, options.out)
     return 0
 
 

@@ -11,6 +11,7 @@ from PIL import Image
 
 import figures
 import footage
+import poor_images
 from figures import Sprite
 from footage import HEIGHT, WIDTH, Footage
 
@@ -181,9 +182,11 @@ class Scene:
         """As a camera would: in its own light, with noise, and compressed."""
         gain = (self.choice.uniform(0.35, 0.7) if self.happens(0.15) else self.choice.uniform(0.8, 1.15)) * self.choice.uniform(0.9, 1.1, 3)
         grain, quality = self.choice.uniform(0, 2), int(self.choice.integers(75, 98))
+        camera = poor_images.Camera.random(self.choice) if self.happens(0.3) else None
         for folder in pictures, truth:
             folder.mkdir(parents=True)
         for t, picture in enumerate(self.pictures):
-            seen = picture * gain.astype(np.float32) + grain * self.choice.standard_normal((HEIGHT, WIDTH, 1), np.float32)
+            picture = picture * gain.astype(np.float32)
+            seen = (camera.record(picture) if camera else picture) + grain * self.choice.standard_normal((HEIGHT, WIDTH, 1), np.float32)
             Image.fromarray(seen.clip(0, 255).astype(np.uint8)).save(pictures / f"{t:05d}.jpg", quality=quality)
             Image.fromarray(self.truth[t]).save(truth / f"{t:05d}.png")

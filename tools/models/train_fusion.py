@@ -42,8 +42,8 @@ def main(given: list[str]) -> int:
     parser.add_argument("labels", type=Path, nargs="+", metavar="FOLDER", help="output of flowcut label")
     parser.add_argument("--work", type=Path, required=True, metavar="FOLDER", help="takes 10 MB a clip")
     parser.add_argument("--out", type=Path, required=True, metavar="FILE")
-    parser.add_argument("--clips", type=int, default=400)
-    parser.add_argument("--steps", type=int, default=12000)
+    parser.add_argument("--clips", type=int, default=260)
+    parser.add_argument("--steps", type=int, default=8000)
     options = parser.parse_args(given)
     work = options.work
     if not (work / "cues").exists():

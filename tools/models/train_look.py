@@ -16,6 +16,7 @@ import torch
 
 import anchors
 import look
+import poor_images
 import train_objectness as transformer
 from train_objectness import BLOCKS, GROUP, PATCH, PATCHES, WIDTH
 
@@ -58,14 +59,18 @@ class Stored(transformer.Backbone):
 def main(given: list[str]) -> int:
     parser = transformer.arguments(__doc__)
     parser.add_argument("--anchors", type=Path, metavar="FILE", help="weights whose anchors are kept")
+    parser.add_argument("--backbone", type=Path, default=OBJECTNESS, metavar="FILE", help="what train_objectness.py wrote")
     options = parser.parse_args(given)
     if options.anchors and (not options.anchors.is_file() or options.anchors.stat().st_size != LOOK_BYTES + ANCHOR_BYTES):
         raise SystemExit(f"{options.anchors}: not a file that train_look.py wrote")
     kept = options.anchors.read_bytes()[LOOK_BYTES:] if options.anchors else b""
     found = transformer.videos(options.labels)
     with torch.no_grad():
-        backbone = Stored(OBJECTNESS)
+        backbone = Stored(options.backbone)
+        backbone.fast = torch.cpu._is_avx512_bf16_supported()
         seen = transformer.subjects(backbone, found)
+        for name, frames in poor_images.subjects(backbone, found).items():
+            seen[name].append(frames)
         scenes = [] if kept else anchors.scenes(backbone, found)
     for path, names in transformer.trainings(options.out, options.folds, sorted(seen)):
         layers = look.train([look.subject(seen[name]) for name in names if seen[name]], options.epochs)

@@ -113,6 +113,9 @@ def grid(picture: Image.Image) -> tuple[int, int]:
 class Backbone:
     """DINOv2's blocks. What normalises, scales and shifts between its matrices is made part of them."""
 
+    # Training computes features in bfloat16 where the CPU has it, which takes less than half of the time.
+    fast = False
+
     def __init__(self, checkpoint: Path, examples: list[Image.Image]):
         w = checkpoints.read(checkpoint)
         mean, deviation = (torch.tensor(part) for part in IMAGENET)
@@ -196,8 +199,9 @@ class Backbone:
         """Features of each patch, (rows, columns, WIDTH)."""
         patches, rows, columns = self.patches(picture)
         x = self.embed(patches, rows, columns)
-        for block in range(BLOCKS):
-            x = self.block(x, block)
+        with torch.autocast("cpu", torch.bfloat16, enabled=self.fast):
+            for block in range(BLOCKS):
+                x = self.block(x, block)
         return x[1:].reshape(rows, columns, WIDTH)
 
 
@@ -330,6 +334,7 @@ def main(given: list[str]) -> int:
         except (checkpoints.BadCheckpoint, KeyError) as error:
             print(f"train_objectness: {options.dinov2}: not DINOv2 ViT-S/14: {error}", file=sys.stderr)
             return 1
+        backbone.fast = torch.cpu._is_avx512_bf16_supported()
         seen = subjects(backbone, found)
     for path, names in trainings(options.out, options.folds, sorted(seen)):
         write(path, backbone, train([video for name in names for video in seen[name]], options.epochs))

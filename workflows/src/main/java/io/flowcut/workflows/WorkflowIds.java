@@ -1,5 +1,6 @@
 package io.flowcut.workflows;
 
+import io.flowcut.workflows.config.InstancesConfig;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.FootageConfig;
@@ -84,7 +85,7 @@ public final class WorkflowIds {
             }
             if (value.equals(OutlineConfig.DEFAULT)
                     || value.equals(FootageConfig.DEFAULT)
-                    || value.equals(ClassesConfig.DEFAULT)) {
+                    || value.equals(ClassesConfig.DEFAULT) || value.equals(InstancesConfig.DEFAULT)) {
                 // It came later: jobs that were submitted before keep their ids.
                 continue;
             }

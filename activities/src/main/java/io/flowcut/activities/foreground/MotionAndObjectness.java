@@ -1,6 +1,7 @@
 package io.flowcut.activities.foreground;
 
 import java.util.List;
+import java.util.function.BinaryOperator;
 
 /**
  * Motion and objectness, joined to one score of each token of a shot: each has its say where it was found, and
@@ -14,20 +15,22 @@ final class MotionAndObjectness {
 
     private static final float SUREST_OBJECTNESS = 0.7f;
 
-    private final ShotGraph graph;
     /** How surely each token moves, by frame. */
     private final float[][] moving;
     /** How much each token looks like an object, by frame; empty in frames that were not asked. */
     private final float[][] objectness;
 
-    MotionAndObjectness(ShotGraph graph, float[][] moving, List<FrameTokens> shot) {
-        this.graph = graph;
+    MotionAndObjectness(float[][] moving, List<FrameTokens> shot) {
         this.moving = moving;
         objectness = shot.stream().map(FrameTokens::objectness).toArray(float[][]::new);
     }
 
-    /** How surely each token of each frame is an object, from 0 to 1. */
-    float[][] process() {
+    /**
+     * How surely each token of each frame is an object, from 0 to 1.
+     *
+     * @param graph propagates scores by the trust in them, as {@link ShotGraph#spread} does
+     */
+    float[][] process(BinaryOperator<float[][]> graph) {
         float[][] scores = new float[moving.length][];
         float[][] trust = new float[moving.length][];
         for (int t = 0; t < moving.length; t++) {
@@ -44,7 +47,7 @@ final class MotionAndObjectness {
                 trust[t][i] = weight;
             }
         }
-        return graph.spread(scores, trust);
+        return graph.apply(scores, trust);
     }
 
     /** The mean value of tokens that move, the surest most. */

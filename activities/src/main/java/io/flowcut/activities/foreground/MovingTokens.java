@@ -4,6 +4,7 @@ import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.step.Records;
 import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.workflows.config.InstancesConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public record MovingTokens(int rows, int columns, float[] values) {
     }
 
     private static List<MovingTokens> ofShot(List<FlowPair> flows, List<FrameTokens> pictures, PlaneFilter filter) {
-        Optional<TokenScores> scores = TokenScores.of(flows, pictures, filter);
+        Optional<TokenScores> scores = TokenScores.of(flows, pictures, InstancesConfig.DEFAULT, filter);
         List<MovingTokens> moving = new ArrayList<>(pictures.size());
         for (int t = 0; t < pictures.size(); t++) {
             FrameTokens frame = pictures.get(t);

@@ -2,6 +2,8 @@ package io.flowcut.activities.foreground;
 
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.workflows.config.InstancesConfig;
+import io.flowcut.workflows.config.InstancesConfig.Part;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,15 +23,21 @@ public record ShotForeground(
      * @return empty where nothing moves
      */
     public static Optional<ShotForeground> of(
-            List<FlowPair> flows, List<FrameTokens> tokens, Background background, PlaneFilter filter) {
-        return TokenScores.of(flows, tokens, filter).map(scores -> {
+            List<FlowPair> flows,
+            List<FrameTokens> tokens,
+            Background background,
+            InstancesConfig config,
+            PlaneFilter filter) {
+        return TokenScores.of(flows, tokens, config, filter).map(scores -> {
             FrameTokens first = tokens.get(0);
             float[][] objects = new float[tokens.size()][];
             for (int t = 0; t < objects.length; t++) {
                 objects[t] = ofGraph(scores, t, first.rows(), first.columns(), filter);
             }
-            float[][] behind = background.process(
-                    objects, scores.evidence(), flows.get(0).forward().orElseThrow());
+            float[][] behind = config.uses(Part.BACKGROUND)
+                    ? background.process(
+                            objects, scores.evidence(), flows.get(0).forward().orElseThrow())
+                    : new float[objects.length][objects[0].length];
             return new ShotForeground(first.rows(), first.columns(), scores, background, objects, behind);
         });
     }

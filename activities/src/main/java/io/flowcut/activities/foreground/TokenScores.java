@@ -3,6 +3,8 @@ package io.flowcut.activities.foreground;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.foreground.MotionEvidence.Evidence;
 import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.workflows.config.InstancesConfig;
+import io.flowcut.workflows.config.InstancesConfig.Part;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +28,8 @@ public record TokenScores(List<Evidence> evidence, float[][] values, double bord
      *
      * @return empty where nothing moves
      */
-    static Optional<TokenScores> of(List<FlowPair> flows, List<FrameTokens> tokens, PlaneFilter filter) {
+    static Optional<TokenScores> of(
+            List<FlowPair> flows, List<FrameTokens> tokens, InstancesConfig config, PlaneFilter filter) {
         List<Evidence> evidence = new MotionEvidence(filter).process(flows, tokens);
         double sum = 0;
         for (Evidence frame : evidence) {
@@ -37,11 +40,10 @@ public record TokenScores(List<Evidence> evidence, float[][] values, double bord
         if (sum < LEAST_EVIDENCE * evidence.size()) {
             return Optional.empty();
         }
-        MotionAndObjectness scores = new MotionAndObjectness(
-                new ShotGraph(tokens, filter),
-                evidence.stream().map(Evidence::moving).toArray(float[][]::new),
-                tokens);
-        float[][] values = scores.process();
+        MotionAndObjectness scores =
+                new MotionAndObjectness(evidence.stream().map(Evidence::moving).toArray(float[][]::new), tokens);
+        float[][] values =
+                scores.process(config.uses(Part.GRAPH) ? new ShotGraph(tokens, filter)::spread : (own, trust) -> own);
         double border = Math.max(filter.border(values), LEAST_BORDER * scores.ofMoving(values));
         return Optional.of(new TokenScores(evidence, values, border));
     }

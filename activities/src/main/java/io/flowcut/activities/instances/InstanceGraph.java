@@ -1,5 +1,7 @@
 package io.flowcut.activities.instances;
 
+import io.flowcut.workflows.config.InstancesConfig;
+import io.flowcut.workflows.config.InstancesConfig.Part;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -62,9 +64,19 @@ final class InstanceGraph {
     private static final double BREVITY = 2.7;
 
     private final InstanceEmbeddings embeddings;
+    private final boolean byRigidity;
+    private final double appearanceWeight;
+    private final double separationWeight;
+    private final double speedWeight;
+    private final double brevityWeight;
     private final List<Cluster> clusters = new ArrayList<>();
 
-    InstanceGraph(InstanceEmbeddings embeddings) {
+    InstanceGraph(InstanceEmbeddings embeddings, InstancesConfig config) {
+        byRigidity = config.uses(Part.RIGIDITY);
+        appearanceWeight = config.uses(Part.APPEARANCE) ? APPEARANCE : 0;
+        separationWeight = config.uses(Part.SEPARATION) ? SEPARATION : 0;
+        speedWeight = config.uses(Part.SPEED) ? SPEED : 0;
+        brevityWeight = config.uses(Part.BREVITY) ? BREVITY : 0;
         this.embeddings = embeddings;
     }
 
@@ -191,7 +203,7 @@ final class InstanceGraph {
             edge.weigh((frames == 0 ? SUCCESSOR_WEIGHT : ADJACENT_WEIGHT) / distance, ADJACENT_RIGIDITY);
         } else if (nearest < NEAR) {
             double changed = Math.max(0, farthest - nearest - FAST_ERROR * one.fastWay(from, end, FAST));
-            edge.weigh(1 / distance, rigidity(frames, changed, distance));
+            edge.weigh(1 / distance, byRigidity ? rigidity(frames, changed, distance) : ADJACENT_RIGIDITY);
         }
         for (int t = from; t < end && nearest < TOUCHING; t++) {
             edge.touching().set(t, one.distance(other, t) < TOUCHING);
@@ -208,7 +220,7 @@ final class InstanceGraph {
         return 2.2 * Math.log(frames) - 1.6 * Math.log(changed + NOISE / 2) - 1.4 * Math.log(distance) - 0.8;
     }
 
-    private static float affinity(Cluster one, Cluster other, Edge edge) {
+    private float affinity(Cluster one, Cluster other, Edge edge) {
         if (edge.weight == 0) {
             return -1;
         }
@@ -226,9 +238,9 @@ final class InstanceGraph {
         double speed = Math.abs(Math.log((one.speed() + STILL) / (other.speed() + STILL)));
         double confidence = edge.weight / (edge.weight + PRIOR_WEIGHT);
         return (float) (rigidity
-                + APPEARANCE * appearance
-                - SEPARATION * separation
-                + confidence * (BIAS + BREVITY * brevity - SPEED * speed));
+                + appearanceWeight * appearance
+                - separationWeight * separation
+                + confidence * (BIAS + brevityWeight * brevity - speedWeight * speed));
     }
 
     /** Returns whether it merged anything. */
@@ -279,7 +291,7 @@ final class InstanceGraph {
         gone.edges.clear();
     }
 
-    private static void offer(PriorityQueue<Candidate> queue, Cluster one, Cluster other, Edge edge) {
+    private void offer(PriorityQueue<Candidate> queue, Cluster one, Cluster other, Edge edge) {
         edge.queued = affinity(one, other, edge);
         if (edge.queued > 0) {
             queue.add(new Candidate(Math.min(one.id, other.id), Math.max(one.id, other.id), edge.queued));

@@ -8,11 +8,15 @@ import io.flowcut.activities.mask.CoarseMask;
 import io.flowcut.activities.mask.CoarseMasks;
 import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.workflows.config.InstancesConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -32,16 +36,20 @@ final class InstanceMasks {
     private static final double SIZE_POWER = 0.3;
     /** Share of its score that a mask loses which stands still while another one moves. */
     private static final double STILL = 0.25;
+    /** Cells a frame from which an instance counts as moving. */
+    private static final double MOVING = 0.1;
 
     private final int rows;
     private final int columns;
     private final int flowWidth;
     private final int flowHeight;
     private final List<FlowPair> flows;
+    private final InstancesConfig config;
     private final PlaneFilter filter;
 
     /** @param flows of each frame of the shot, on the coarse grid */
-    InstanceMasks(int rows, int columns, List<FlowPair> flows, PlaneFilter filter) {
+    InstanceMasks(int rows, int columns, List<FlowPair> flows, InstancesConfig config, PlaneFilter filter) {
+        this.config = config;
         this.rows = rows;
         this.columns = columns;
         this.flows = flows;
@@ -62,7 +70,7 @@ final class InstanceMasks {
         Arrays.setAll(cells, t -> filter.resize(foreground(values[t]), columns, rows, 1, flowWidth, flowHeight));
         List<Trajectory> points = new PointTracker(flowWidth, flowHeight).process(cells, flows, evidence);
         List<List<Trajectory>> instances =
-                new InstanceGraph(new InstanceEmbeddings(tokens, flowWidth, flowHeight)).process(points);
+                new InstanceGraph(new InstanceEmbeddings(tokens, flowWidth, flowHeight), config).process(points);
         List<Map<Integer, List<Trajectory>>> seen = Stream.<Map<Integer, List<Trajectory>>>generate(TreeMap::new)
                 .limit(values.length)
                 .toList();
@@ -76,14 +84,26 @@ final class InstanceMasks {
                 }
             }
         }
+        // Instances that stand still keep their pixels, so that these do not go to a neighbour that moves.
+        Set<Integer> dropped = IntStream.range(0, instances.size())
+                .filter(k -> config.movingOnly() && !moves(instances.get(k)))
+                .boxed()
+                .collect(Collectors.toSet());
         List<CoarseMasks> masks = new ArrayList<>();
         for (int t = 0; t < values.length; t++) {
             FrameTokens frame = tokens.get(t);
             float[] moving = filter.resize(evidence.get(t).moving(), frame.columns(), frame.rows(), 1, columns, rows);
             int[] owners = owners(values[t], seen.get(t), weights, t);
+            Arrays.setAll(owners, i -> dropped.contains(owners[i]) ? -1 : owners[i]);
             masks.add(new CoarseMasks(rows, columns, masks(values[t], moving, owners, first)));
         }
         return masks;
+    }
+
+    /** Whether its points have a mean speed against the camera that noise and swaying do not reach. */
+    private static boolean moves(List<Trajectory> instance) {
+        double way = instance.stream().mapToDouble(Trajectory::way).sum();
+        return way > MOVING * instance.stream().mapToInt(Trajectory::frames).sum();
     }
 
     private static float[] foreground(float[] values) {

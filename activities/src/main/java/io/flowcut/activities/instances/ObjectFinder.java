@@ -8,6 +8,7 @@ import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.RecordStore;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.workflows.config.InstancesConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
@@ -35,16 +36,17 @@ public final class ObjectFinder {
 
     private final RecordStore store;
     private final FrameRunner runner;
-    private final FusionNetwork fusion;
     private final StepKey shotsKey;
 
     /** @param shots the {@linkplain #shots(StepKey) key} of the shots of the video */
-    public ObjectFinder(RecordStore store, FrameRunner runner, FusionNetwork fusion, StepKey shots) {
-        this.fusion = fusion;
+    public ObjectFinder(RecordStore store, FrameRunner runner, StepKey shots) {
         this.store = store;
         this.runner = runner;
         shotsKey = shots;
     }
+
+    /** Where and how objects are looked for. */
+    public record Search(Supplier<FrameSource> video, FusionNetwork fusion, InstancesConfig config) {}
 
     /** The keys of what is made of a chunk. */
     public record Chunk(FrameRange frames, StepKey coarseFlow, StepKey tokens, StepKey objects) {}
@@ -55,8 +57,12 @@ public final class ObjectFinder {
      * @param tokens key of the tokens of the whole video
      * @param fusion digest of the {@link FusionNetwork}, or nothing
      */
-    public static StepKey key(StepKey tokens, String fusion, FrameRange chunk) {
-        return StepKey.of(STEP, VERSION).input(tokens.hex()).input(fusion).frames(chunk);
+    public static StepKey key(StepKey tokens, String fusion, InstancesConfig config, FrameRange chunk) {
+        return StepKey.of(STEP, VERSION)
+                .input(tokens.hex())
+                .input(fusion)
+                .config(config)
+                .frames(chunk);
     }
 
     public static StepKey shots(StepKey flow) {
@@ -67,10 +73,10 @@ public final class ObjectFinder {
      * Stores the shots of a video, and token masks for each frame. It goes on at the first chunk whose masks are missing.
      *
      * @param chunks all chunks, in the order of the video
-     * @param video opens the video, in which objects are looked for; without it only shots are found
+     * @param search without it only shots are found
      * @param progress is told the frames whose objects are found
      */
-    public ObjectsFound process(List<Chunk> chunks, Optional<Supplier<FrameSource>> video, StepProgress progress) {
+    public ObjectsFound process(List<Chunk> chunks, Optional<Search> search, StepProgress progress) {
         long start = System.nanoTime();
         int frames = chunks.get(chunks.size() - 1).frames().end();
         boolean known = store.has(shotsKey.hex());
@@ -79,8 +85,8 @@ public final class ObjectFinder {
         }
         List<Integer> shots = shots();
         int reused = known ? frames : 0;
-        if (video.isPresent()) {
-            reused = Math.min(reused, findObjects(chunks, parts(shots, frames), video.get(), progress));
+        if (search.isPresent()) {
+            reused = Math.min(reused, findObjects(chunks, parts(shots, frames), search.get(), progress));
         }
         double seconds = (System.nanoTime() - start) * 1e-9;
         return new ObjectsFound(shots, new StepStats(STEP, frames - reused, reused, seconds));
@@ -117,8 +123,7 @@ public final class ObjectFinder {
     }
 
     /** Returns the number of frames before the first part that had to be looked at. */
-    private int findObjects(
-            List<Chunk> chunks, List<FrameRange> all, Supplier<FrameSource> video, StepProgress progress) {
+    private int findObjects(List<Chunk> chunks, List<FrameRange> all, Search search, StepProgress progress) {
         Deque<Chunk> open = new ArrayDeque<>(chunks);
         while (!open.isEmpty() && store.has(open.getFirst().objects().hex())) {
             open.removeFirst();
@@ -134,7 +139,7 @@ public final class ObjectFinder {
         Deque<byte[]> found = new ArrayDeque<>();
         AtomicInteger done = new AtomicInteger(first);
         try (VideoRecords records = new VideoRecords(store, chunks, first);
-                FrameSource source = video.get()) {
+                FrameSource source = search.video().get()) {
             Runnable report = () -> progress.finished(done.get());
             Consumer<byte[]> keep = part -> {
                 List<byte[]> masks = PartStep.frames(part);
@@ -144,7 +149,11 @@ public final class ObjectFinder {
                 report.run();
             };
             runner.runParts(
-                    new PartStep(parts, records, source, fusion), parts.size(), progress.attempt(), keep, report);
+                    new PartStep(parts, records, source, search.fusion(), search.config()),
+                    parts.size(),
+                    progress.attempt(),
+                    keep,
+                    report);
         }
         return first;
     }

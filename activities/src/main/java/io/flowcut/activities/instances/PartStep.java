@@ -11,6 +11,8 @@ import io.flowcut.activities.mask.CoarseMasksCodec;
 import io.flowcut.activities.step.FrameStep;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.workflows.config.InstancesConfig;
+import io.flowcut.workflows.config.InstancesConfig.Part;
 import io.flowcut.workflows.video.FrameRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,13 +32,20 @@ final class PartStep implements FrameStep<PartStep.Input> {
     private final VideoRecords records;
     private final FrameSource source;
     private final Fusion fusion;
+    private final InstancesConfig config;
     private int next;
 
     /** A part, with its images as its background sees them. */
     record Input(int first, List<FlowPair> flows, List<FrameTokens> tokens, Background background) {}
 
     /** @param parts in order, without holes */
-    PartStep(List<FrameRange> parts, VideoRecords records, FrameSource source, FusionNetwork network) {
+    PartStep(
+            List<FrameRange> parts,
+            VideoRecords records,
+            FrameSource source,
+            FusionNetwork network,
+            InstancesConfig config) {
+        this.config = config;
         fusion = new Fusion(network);
         this.parts = parts;
         this.records = records;
@@ -73,13 +82,14 @@ final class PartStep implements FrameStep<PartStep.Input> {
         List<FrameTokens> tokens = part.tokens();
         int height = Background.FINER * tokens.get(0).rows();
         int width = Background.FINER * tokens.get(0).columns();
-        Optional<ShotForeground> found = ShotForeground.of(part.flows(), tokens, part.background(), filter);
+        Optional<ShotForeground> found = ShotForeground.of(part.flows(), tokens, part.background(), config, filter);
         if (found.isEmpty()) {
             return Collections.nCopies(tokens.size(), new CoarseMasks(height, width, List.of()));
         }
         ShotForeground shot = found.get();
-        float[][] objects = fusion.process(shot, part.flows(), tokens, filter);
-        return new InstanceMasks(height, width, part.flows(), filter)
+        float[][] objects =
+                config.uses(Part.FUSION) ? fusion.process(shot, part.flows(), tokens, filter) : shot.objects();
+        return new InstanceMasks(height, width, part.flows(), config, filter)
                 .process(objects, shot.scores().evidence(), tokens, part.first());
     }
 

@@ -167,7 +167,7 @@ public final class ChunkKeys {
     /** Token masks, by whichever way the objects are found. */
     StepKey tokenMasks(FrameRange chunk) {
         return switch (config.steps()) {
-            case MOTION -> ObjectFinder.key(tokens(all()), fusion, chunk);
+            case MOTION -> ObjectFinder.key(tokens(all()), fusion, config.instances(), chunk);
             case CUTS -> NcutStep.key(features(chunk), config.ncut());
             case MODEL -> PredictStep.key(video, chunk, config.prediction(), network);
         };

@@ -95,12 +95,15 @@ public final class VideoActivitiesImpl implements VideoActivities {
                     .map(chunk -> new ObjectFinder.Chunk(
                             chunk, keys.coarseFlow(chunk), keys.tokens(chunk), keys.tokenMasks(chunk)))
                     .toList();
-            ObjectsFound found = new ObjectFinder(store, runner, methods.fusion(), keys.shots())
+            ObjectsFound found = new ObjectFinder(store, runner, keys.shots())
                     .process(
                             chunks,
                             video.config().objectsByNetwork()
                                     ? Optional.empty()
-                                    : Optional.of(() -> videos.apply(distinct)),
+                                    : Optional.of(new ObjectFinder.Search(
+                                            () -> videos.apply(distinct),
+                                            methods.fusion(),
+                                            video.config().instances())),
                             progress);
             View view = View.of(video.video(), store);
             return new ObjectsFound(found.shots().stream().map(view::start).toList(), found.stats());
@@ -137,7 +140,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
             refining += refine(video, chunk, keys, progress).seconds();
         }
         Function<IntConsumer, List<byte[]>> drawing = finished -> {
-            List<Integer> shots = new ObjectFinder(store, runner, methods.fusion(), keys.shots()).shots();
+            List<Integer> shots = new ObjectFinder(store, runner, keys.shots()).shots();
             try (FrameSource source = videos.apply(video);
                     ChunkedRecords masks =
                             new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::refined);
@@ -175,7 +178,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
                     .process(
                             video.video(),
                             sources,
-                            new ObjectFinder(store, runner, methods.fusion(), keys.shots()).shots(),
+                            new ObjectFinder(store, runner, keys.shots()).shots(),
                             video.config(),
                             progress);
         });

@@ -145,11 +145,13 @@ public final class TrackBuilder {
     /** The tracks of the shot, the best first; to be called once, after the last frame. No pixel is in two tracks. */
     public List<Track> finish() {
         int fewest = Math.min(config.minTrackFrames(), Math.max(1, frames / 2));
-        List<Tracklet> best = joinParts(new TrackletLinker(config, camera).link(tracklets)).stream()
-                .filter(one -> one.seen() >= fewest && one.score(power) >= config.minTrackScore())
-                .sorted(Comparator.comparingDouble((Tracklet one) -> one.score(power))
-                        .reversed())
-                .toList();
+        List<Tracklet> linked = new TrackletLinker(config, camera).link(tracklets);
+        List<Tracklet> best = (config.relinkGap() > 0 ? joinParts(linked) : linked)
+                .stream()
+                        .filter(one -> one.seen() >= fewest && one.score(power) >= config.minTrackScore())
+                        .sorted(Comparator.comparingDouble((Tracklet one) -> one.score(power))
+                                .reversed())
+                        .toList();
         List<Track> tracks = new ArrayList<>();
         best.forEach(one -> tracks.add(new Track(tracks.size() + 1, one.score(power), one.masks())));
         return tracks;

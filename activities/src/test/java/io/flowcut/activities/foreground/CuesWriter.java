@@ -2,6 +2,7 @@ package io.flowcut.activities.foreground;
 
 import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.workflows.config.InstancesConfig;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -33,7 +34,8 @@ public final class CuesWriter {
     /** Writes nothing of a clip in which nothing moves: the network is not asked about such. */
     private static void write(SeenShot clip, Path file) throws IOException {
         try (PlaneFilter filter = new PlaneFilter()) {
-            Optional<ShotForeground> shot = ShotForeground.of(clip.cells(), clip.tokens(), clip.background(), filter);
+            Optional<ShotForeground> shot =
+                    ShotForeground.of(clip.cells(), clip.tokens(), clip.background(), InstancesConfig.DEFAULT, filter);
             if (shot.isPresent()) {
                 write(shot.get(), new Cues(shot.get(), clip.cells(), clip.tokens(), filter), file, filter);
             }

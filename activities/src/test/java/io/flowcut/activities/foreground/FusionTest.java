@@ -8,6 +8,7 @@ import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
+import io.flowcut.workflows.config.InstancesConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -41,7 +42,8 @@ class FusionTest {
                     return new FrameTokens(seen.rows(), seen.columns(), seen.colours(), seen.support(), looks, looks);
                 })
                 .toList();
-        ShotForeground found = ShotForeground.of(shot.cells(), tokens, shot.background(), filter)
+        ShotForeground found = ShotForeground.of(
+                        shot.cells(), tokens, shot.background(), InstancesConfig.DEFAULT, filter)
                 .orElseThrow();
         float[][] objects = fusion.process(found, shot.cells(), tokens, filter);
         return IntStream.range(0, objects.length)
@@ -70,7 +72,8 @@ class FusionTest {
     @Test
     void withoutObjectnessTheRulesDecide() {
         PannedShot shot = new PannedShot(2, 60, 70, 80);
-        ShotForeground found = ShotForeground.of(shot.cells(), shot.tokens(), shot.background(), filter)
+        ShotForeground found = ShotForeground.of(
+                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, filter)
                 .orElseThrow();
         assertThat(fusion.process(found, shot.cells(), shot.tokens(), filter)).isSameAs(found.objects());
     }
@@ -94,7 +97,8 @@ class FusionTest {
         SeenShot shot =
                 SeenShot.of(SeenShot.sorted(data.resolve("unlabelled/train")).subList(0, 24));
         List<Path> truth = SeenShot.sorted(data.resolve("unlabelled_truth/train"));
-        ShotForeground found = ShotForeground.of(shot.cells(), shot.tokens(), shot.background(), filter)
+        ShotForeground found = ShotForeground.of(
+                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, filter)
                 .orElseThrow();
         double byRules = overlap(found, found.objects(), truth);
         assertThat(overlap(found, fusion.process(found, shot.cells(), shot.tokens(), filter), truth))

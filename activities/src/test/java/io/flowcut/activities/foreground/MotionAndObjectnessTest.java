@@ -41,7 +41,7 @@ class MotionAndObjectnessTest {
         }
         float[][] objects;
         try (PlaneFilter filter = new PlaneFilter()) {
-            objects = new MotionAndObjectness(new ShotGraph(tokens, filter), moving, tokens).process();
+            objects = new MotionAndObjectness(moving, tokens).process(new ShotGraph(tokens, filter)::spread);
         }
         int last = moving.length - 1;
         double square = SHOT.means(last, objects[last], first.rows(), first.columns())[0];

@@ -7,6 +7,7 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.foreground.FrameTokens;
 import io.flowcut.activities.foreground.MotionEvidence;
 import io.flowcut.activities.foreground.ObjectnessNetwork;
+import io.flowcut.workflows.config.InstancesConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +21,7 @@ class InstanceGraphTest {
     private final float[][] objects;
     private final float[][] forward;
     private final float[][] backward;
+    private InstancesConfig config = InstancesConfig.DEFAULT;
 
     InstanceGraphTest() {
         int frames = 12;
@@ -75,7 +77,7 @@ class InstanceGraphTest {
                 .toList();
         List<Trajectory> points = new PointTracker(WIDTH, HEIGHT).process(objects, flows, evidence);
         // Specks of a few points make no mask.
-        return new InstanceGraph(new InstanceEmbeddings(tokens, WIDTH, HEIGHT))
+        return new InstanceGraph(new InstanceEmbeddings(tokens, WIDTH, HEIGHT), config)
                 .process(points).stream()
                         .filter(instance ->
                                 instance.stream().mapToInt(Trajectory::frames).sum() > 4 * objects.length)
@@ -112,6 +114,8 @@ class InstanceGraphTest {
                         .containsOnly(object.get(0).x(object.get(0).first())
                                         - object.get(0).first()
                                 < 22));
+        config = new InstancesConfig(false, "appearance");
+        assertThat(found(embeddings)).hasSize(1);
     }
 
     @Test
@@ -129,6 +133,9 @@ class InstanceGraphTest {
         add(10, 20, 12, 10, (x, y, t) -> new double[] {x, y});
         assertThat(found(new float[ObjectnessNetwork.EMBEDDING * WIDTH * HEIGHT]))
                 .hasSize(2);
+        config = new InstancesConfig(false, "separation");
+        assertThat(found(new float[ObjectnessNetwork.EMBEDDING * WIDTH * HEIGHT]))
+                .hasSize(1);
     }
 
     @Test

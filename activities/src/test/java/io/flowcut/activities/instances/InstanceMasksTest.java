@@ -8,12 +8,13 @@ import io.flowcut.activities.foreground.PannedShot;
 import io.flowcut.activities.mask.CoarseMask;
 import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.activities.video.PlaneFilter;
+import io.flowcut.workflows.config.InstancesConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class InstanceMasksTest {
-    @Test
-    void whatMovesScoresAboveASurerObjectThatStandsStill() {
+    /** The masks of a frame in which a square moves and a surer band at the left border stands still. */
+    private static List<CoarseMask> masks(InstancesConfig config) {
         NativeLibraries.load();
         PannedShot shot = new PannedShot(0, 100, 103, 106, 109, 112, 115);
         int width = PannedShot.WIDTH;
@@ -27,18 +28,34 @@ class InstanceMasksTest {
         }
         List<FrameTokens> tokens = shot.tokens();
         try (PlaneFilter filter = new PlaneFilter()) {
-            List<CoarseMask> masks = new InstanceMasks(height, width, shot.cells(), filter)
+            return new InstanceMasks(height, width, shot.cells(), config, filter)
                     .process(values, new MotionEvidence(filter).process(shot.cells(), tokens), tokens, 240)
                     .get(2)
                     .masks();
-            assertThat(masks)
-                    .extracting(CoarseMask::identity)
-                    .hasSize(2)
-                    .doesNotHaveDuplicates()
-                    .allMatch(one -> one.since() == 240);
-            int still = masks.get(0).tokens()[0] == 1 ? 0 : 1;
-            assertThat(masks.get(1 - still).score())
-                    .isGreaterThan(masks.get(still).score());
         }
+    }
+
+    @Test
+    void whatMovesScoresAboveASurerObjectThatStandsStill() {
+        List<CoarseMask> masks = masks(InstancesConfig.DEFAULT);
+        assertThat(masks)
+                .extracting(CoarseMask::identity)
+                .hasSize(2)
+                .doesNotHaveDuplicates()
+                .allMatch(one -> one.since() == 240);
+        int still = masks.get(0).tokens()[0] == 1 ? 0 : 1;
+        assertThat(masks.get(1 - still).score()).isGreaterThan(masks.get(still).score());
+    }
+
+    @Test
+    void aSettingLeavesOutWhatStandsStillAndKeepsTheRestAsItIs() {
+        CoarseMask moving = masks(InstancesConfig.DEFAULT).stream()
+                .filter(mask -> mask.tokens()[0] == 0)
+                .findAny()
+                .orElseThrow();
+        assertThat(masks(new InstancesConfig(true, "none")))
+                .singleElement()
+                .extracting(CoarseMask::tokens)
+                .isEqualTo(moving.tokens());
     }
 }

@@ -16,8 +16,8 @@ import io.flowcut.activities.step.StepRecords;
 import io.flowcut.activities.storage.FileArtifactStore;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.testing.Runtimes;
-import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.InstancesConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import java.nio.ByteBuffer;
@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,10 +68,13 @@ class ObjectFinderTest {
         return key;
     }
 
+    private static Optional<ObjectFinder.Search> search(PannedShot shot) {
+        return Optional.of(new ObjectFinder.Search(shot::source, Runtimes.FUSION, InstancesConfig.DEFAULT));
+    }
+
     /** A finder for a video that it does not know. */
     private ObjectFinder finder() {
-        return new ObjectFinder(
-                store, new FrameRunner(FrameWorkers.none()), Runtimes.FUSION, StepKey.of("shots", ++shots));
+        return new ObjectFinder(store, new FrameRunner(FrameWorkers.none()), StepKey.of("shots", ++shots));
     }
 
     private List<CoarseMasks> find(PannedShot shot, int length) {
@@ -80,7 +82,7 @@ class ObjectFinderTest {
     }
 
     private List<CoarseMasks> find(PannedShot shot, List<ObjectFinder.Chunk> chunks) {
-        finder().process(chunks, Optional.of(shot::source), progress);
+        finder().process(chunks, search(shot), progress);
         List<CoarseMasks> masks = new ArrayList<>();
         for (ObjectFinder.Chunk chunk : chunks) {
             try (Records records = Records.open(store, chunk.objects())) {
@@ -176,7 +178,7 @@ class ObjectFinderTest {
         PannedShot shot = new PannedShot(2, 80, 83, 86, 89);
         List<ObjectFinder.Chunk> chunks = chunks(shot, 2);
         ObjectFinder finder = finder();
-        Optional<Supplier<FrameSource>> video = Optional.of(shot::source);
+        Optional<ObjectFinder.Search> video = search(shot);
         assertThat(finder.process(chunks, video, progress).stats().computed()).isEqualTo(4);
         assertThat(finder.process(chunks, video, progress).stats().reused()).isEqualTo(4);
         String last = chunks.get(1).objects().hex();
@@ -197,16 +199,15 @@ class ObjectFinderTest {
                 .putInt(9)
                 .array();
         store.write(key.hex(), out -> Records.append(out, starts));
-        ObjectFinder finder = new ObjectFinder(store, new FrameRunner(FrameWorkers.none()), Runtimes.FUSION, key);
-        finder.process(chunks, Optional.of(shot::source), progress);
+        ObjectFinder finder = new ObjectFinder(store, new FrameRunner(FrameWorkers.none()), key);
+        finder.process(chunks, search(shot), progress);
         List<ArtifactRef> whole = chunks.stream()
                 .map(chunk -> store.find(chunk.objects().hex()).orElseThrow())
                 .toList();
         chunks.subList(1, 3).forEach(chunk -> store.remove(chunk.objects().hex()));
         FakeProgress second = new FakeProgress(2);
 
-        StepStats stats =
-                finder.process(chunks, Optional.of(shot::source), second).stats();
+        StepStats stats = finder.process(chunks, search(shot), second).stats();
 
         assertThat(stats.reused()).isEqualTo(3);
         assertThat(stats.computed()).isEqualTo(9);

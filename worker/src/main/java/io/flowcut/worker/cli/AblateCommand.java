@@ -7,6 +7,7 @@ import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.service.EmbeddedService;
+import io.flowcut.workflows.config.InstancesConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,13 +38,18 @@ import picocli.CommandLine.Parameters;
                     + " out/ablation"
         })
 final class AblateCommand extends BaseCommand {
-    /** Name and what differs from the given configuration. Settings that reuse most come first. */
+    /** Name and what differs from the given configuration. */
     private static final Map<String, String> SETTINGS = new LinkedHashMap<>();
 
     static {
         SETTINGS.put("full", "");
         SETTINGS.put("crf-off", "crf.enabled=false");
         SETTINGS.put("motion", "features.model=motion");
+        SETTINGS.put("relinking-off", "matching.relinkGap=0");
+        SETTINGS.put("threshold-off", "matching.minTrackScore=0");
+        for (InstancesConfig.Part part : InstancesConfig.Part.values()) {
+            SETTINGS.put(part.label() + "-off", "instances.without=" + part.label());
+        }
         SETTINGS.put("alpha-0", "ncut.alpha=0");
         SETTINGS.put("alpha-0.5", "ncut.alpha=0.5");
         SETTINGS.put("alpha-1", "ncut.alpha=1");
@@ -76,7 +82,10 @@ final class AblateCommand extends BaseCommand {
             names = "--settings",
             split = ",",
             paramLabel = "NAME",
-            description = "Run only these settings. The ncut settings need a network in features.model.")
+            description =
+                    "Run only these settings: full, motion (no objectness), or a part and -off: graph, background, fusion, rigidity, appearance,"
+                            + " separation, brevity, speed, crf, relinking, threshold. With a network in features.model: alpha-0, alpha-0.5, alpha-1,"
+                            + " tau-0.1, tau-0.35. For the flow: stride-2, stride-4.")
     private List<String> names = List.of();
 
     @Mixin
@@ -124,19 +133,21 @@ final class AblateCommand extends BaseCommand {
     /** The chosen settings; all that change something where none is named. */
     private List<String> names() {
         boolean cuts = config.load(environment()).pipeline().features().byNetwork();
+        String otherMethod = cuts ? "instances." : "ncut.";
         for (String name : names) {
             String setting = SETTINGS.get(name);
             if (setting == null) {
                 throw misused(
                         "--settings: " + name + " is not allowed; allowed: " + String.join(", ", SETTINGS.keySet()));
             }
-            if (!cuts && setting.startsWith("ncut.")) {
-                throw misused("--settings: " + name + " is for cuts with a network, which features.model names");
+            if (setting.startsWith(otherMethod)) {
+                throw misused("--settings: " + name + (cuts ? " is for the default method, not" : " is")
+                        + " for cuts with a network, which features.model names");
             }
         }
         return names.isEmpty()
                 ? SETTINGS.entrySet().stream()
-                        .filter(setting -> cuts || !setting.getValue().startsWith("ncut."))
+                        .filter(setting -> !setting.getValue().startsWith(otherMethod))
                         .map(Map.Entry::getKey)
                         .toList()
                 : names;
@@ -179,12 +190,12 @@ final class AblateCommand extends BaseCommand {
             return;
         }
         if (rows.size() == 1) {
-            terminal().out().println("setting       mean J  best track  all tracks  tracks  seconds");
+            terminal().out().println("setting          mean J  best track  all tracks  tracks  seconds");
         }
         Row row = rows.get(rows.size() - 1);
         terminal()
                 .printf(
-                        "%-12s %7.3f %11.3f %11.3f %7d %8.1f  %s%n",
+                        "%-15s %7.3f %11.3f %11.3f %7d %8.1f  %s%n",
                         row.name(),
                         row.meanJ(),
                         row.bestTrackIou(),

@@ -29,7 +29,7 @@ class AblateAndAssembleTest {
                 "--gt",
                 masks.toString(),
                 "--settings",
-                "full,crf-off",
+                "full,crf-off,background-off",
                 "--out",
                 out.toString(),
                 "--set",
@@ -39,7 +39,11 @@ class AblateAndAssembleTest {
                 "--json"));
         assertThat(run.exitCode()).as(run.err()).isZero();
         JsonNode settings = run.json().get("settings");
-        assertThat(settings).hasSize(2);
+        assertThat(settings).hasSize(3);
+        assertThat(settings.get(2).get("setting").asText()).isEqualTo("instances.without=background");
+        assertThat(settings.get(2).get("reused").asLong()).isPositive();
+        assertThat(settings.get(2).get("allTracksIou"))
+                .isNotEqualTo(settings.get(0).get("allTracksIou"));
         JsonNode full = settings.get(0);
         assertThat(full.get("meanJ").asDouble()).isBetween(0.0, 1.0);
         assertThat(full.get("allTracksIou").asDouble()).isPositive();

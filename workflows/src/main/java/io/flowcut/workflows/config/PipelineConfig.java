@@ -12,7 +12,8 @@ public record PipelineConfig(
         DatasetConfig dataset,
         OutlineConfig outline,
         FootageConfig footage,
-        ClassesConfig classes) {
+        ClassesConfig classes,
+ InstancesConfig instances) {
     /** What {@link #labelledBy} says of the labels of a trained model. */
     public static final String MODEL = "model";
 
@@ -27,13 +28,14 @@ public record PipelineConfig(
             DatasetConfig.DEFAULT,
             OutlineConfig.DEFAULT,
             FootageConfig.DEFAULT,
-            ClassesConfig.DEFAULT);
+            ClassesConfig.DEFAULT, InstancesConfig.DEFAULT);
 
     public PipelineConfig {
-        // In histories of earlier programs it is missing.
+        // In histories of earlier programs they are missing.
         outline = outline == null ? OutlineConfig.DEFAULT : outline;
         footage = footage == null ? FootageConfig.DEFAULT : footage;
         classes = classes == null ? ClassesConfig.DEFAULT : classes;
+        instances = instances == null ? InstancesConfig.DEFAULT : instances;
     }
 
     /** What the same request meant while {@code matching.minTrackScore} had the default 0: a nightly job keeps its folder over the upgrade. */
@@ -49,7 +51,7 @@ public record PipelineConfig(
                 matching.minMaskScore(),
                 0);
         return new PipelineConfig(
-                chunk, flow, features, ncut, crf, before, prediction, dataset, outline, footage, classes);
+                chunk, flow, features, ncut, crf, before, prediction, dataset, outline, footage, classes, instances);
     }
 
     /** Settings with the outlines that are the default. */
@@ -71,11 +73,10 @@ public record PipelineConfig(
                 matching,
                 prediction,
                 dataset,
-                OutlineConfig.DEFAULT,
-                FootageConfig.DEFAULT);
+                OutlineConfig.DEFAULT);
     }
 
-    /** Settings that name no tracks. */
+    /** The sections that release a956d5a had; the later ones have their defaults. */
     public PipelineConfig(
             ChunkConfig chunk,
             FlowConfig flow,
@@ -85,15 +86,14 @@ public record PipelineConfig(
             MatchingConfig matching,
             PredictionConfig prediction,
             DatasetConfig dataset,
-            OutlineConfig outline,
-            FootageConfig footage) {
-        this(chunk, flow, features, ncut, crf, matching, prediction, dataset, outline, footage, ClassesConfig.DEFAULT);
+            OutlineConfig outline) {
+        this(chunk, flow, features, ncut, crf, matching, prediction, dataset, outline, FootageConfig.DEFAULT, ClassesConfig.DEFAULT, InstancesConfig.DEFAULT);
     }
 
     /** The same with another way to name tracks. */
     public PipelineConfig with(ClassesConfig other) {
         return new PipelineConfig(
-                chunk, flow, features, ncut, crf, matching, prediction, dataset, outline, footage, other);
+                chunk, flow, features, ncut, crf, matching, prediction, dataset, outline, footage, other, instances);
     }
 
     /** How the objects are found, and by which steps. */
