@@ -42,7 +42,9 @@ def smoke(height: int, width: int, choice: np.random.Generator) -> np.ndarray:
     return opacity.astype(np.float32)
 
 
-def subjects(backbone: transformer.Backbone, found: dict[str, list[transformer.Video]]) -> dict[str, transformer.Frames]:
+def subjects(
+    backbone: transformer.Backbone, found: dict[str, list[transformer.Video]]
+) -> dict[str, transformer.Frames]:
     """Features and labels of every second frame of each subject, as a poor camera records it, half of them in smoke."""
     choice = np.random.default_rng(0)
     seen: dict[str, transformer.Frames] = {}

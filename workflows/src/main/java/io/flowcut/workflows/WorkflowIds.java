@@ -1,9 +1,9 @@
 package io.flowcut.workflows;
 
-import io.flowcut.workflows.config.InstancesConfig;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.InstancesConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.training.TrainingRequest;
@@ -85,7 +85,8 @@ public final class WorkflowIds {
             }
             if (value.equals(OutlineConfig.DEFAULT)
                     || value.equals(FootageConfig.DEFAULT)
-                    || value.equals(ClassesConfig.DEFAULT) || value.equals(InstancesConfig.DEFAULT)) {
+                    || value.equals(ClassesConfig.DEFAULT)
+                    || value.equals(InstancesConfig.DEFAULT)) {
                 // It came later: jobs that were submitted before keep their ids.
                 continue;
             }

@@ -144,11 +144,14 @@ public final class VideoActivitiesImpl implements VideoActivities {
             try (FrameSource source = videos.apply(video);
                     ChunkedRecords masks =
                             new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::refined);
+                    ChunkedRecords tokens =
+                            new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::tokens);
                     VideoMotion motion = new VideoMotion(
                             new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::coarseFlow));
                     SamRefiner outliner =
                             methods.outliners().apply(stretch.config().outline())) {
-                return new SamStep(video, source, masks, motion).process(frames, shots, outliner, finished);
+                return new SamStep(video, source, masks, tokens, motion, stretch.config())
+                        .process(frames, shots, outliner, finished);
             }
         };
         return runner.runWhole(keys.masks(frames), frames, SamStep.bytes(video, frames), drawing, store, progress)

@@ -8,6 +8,7 @@ import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.matching.Tracklet.Sighting;
 import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -56,9 +57,12 @@ public final class TrackBuilder {
         this.power = power;
     }
 
-    /** For masks that score by their mean foreground probability. Even junk has more than 0.5 of it, so its square is closer to the IoU. */
-    static TrackBuilder ofForeground(MatchingConfig config) {
-        return new TrackBuilder(config, 2);
+    /**
+     * For the masks of the method that the settings name. Those of the default method score by their mean foreground probability. Even junk has
+     * more than 0.5 of it, so its square is closer to the IoU.
+     */
+    public static TrackBuilder of(PipelineConfig method, MatchingConfig config) {
+        return new TrackBuilder(config, method.objectsByNetwork() ? 1 : 2);
     }
 
     /**

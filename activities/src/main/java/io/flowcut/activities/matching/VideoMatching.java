@@ -135,9 +135,7 @@ public final class VideoMatching {
             for (int shot = 0; shot < shots.size(); shot++) {
                 int first = shots.get(shot);
                 int end = shot + 1 < shots.size() ? shots.get(shot + 1) : view.frames();
-                TrackBuilder builder = config.objectsByNetwork()
-                        ? new TrackBuilder(config.matching())
-                        : TrackBuilder.ofForeground(config.matching());
+                TrackBuilder builder = TrackBuilder.of(config, config.matching());
                 segments.cut();
                 for (int t = first; t < end; t++) {
                     FrameMasks frame = view.visible(

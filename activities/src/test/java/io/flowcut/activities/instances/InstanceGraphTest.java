@@ -133,9 +133,6 @@ class InstanceGraphTest {
         add(10, 20, 12, 10, (x, y, t) -> new double[] {x, y});
         assertThat(found(new float[ObjectnessNetwork.EMBEDDING * WIDTH * HEIGHT]))
                 .hasSize(2);
-        config = new InstancesConfig(false, "separation");
-        assertThat(found(new float[ObjectnessNetwork.EMBEDDING * WIDTH * HEIGHT]))
-                .hasSize(1);
     }
 
     @Test

@@ -30,7 +30,8 @@ public final class ConfigOptions {
             names = "--preset",
             paramLabel = "PRESET",
             description =
-                    "The paper's networks for optical flow and features (docs/models.md): ${COMPLETION-CANDIDATES}. Other settings override the preset.")
+                    "best: SAM 2.1 proposes and tracks the instances. fast, balanced, exact: the paper's networks for optical flow and"
+                            + " features (docs/models.md). Other settings override the preset.")
     Preset preset;
 
     /** Loads the configuration; what is logged from now on has the format that it names. */

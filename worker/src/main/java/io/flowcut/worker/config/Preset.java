@@ -4,31 +4,26 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Settings that belong together: the method with its own models, from the exact one to faster ones. A preset comes before
- * the configuration file, so whatever is set there, in the environment or on the command line wins over it.
+ * Settings that belong together: the paper's method with its own models, from the exact one to faster ones, and the best labels. A preset
+ * comes before the configuration file, so whatever is set there, in the environment or on the command line wins over it.
  */
 public enum Preset {
     /** RAFT-large with 12 updates on images of half the size, and DINO in bfloat16. */
-    FAST(Map.of(
-            "flow.model", "raft-large-12",
-            "flow.maxSide", 428,
-            "features.model", "dino-vits8-bf16")),
+    FAST(Map.of("flow.model", "raft-large-12", "flow.maxSide", 428, "features.model", "dino-vits8-bf16")),
     /** RAFT-large with 20 updates on images of half the size; DINO as in the paper. */
-    BALANCED(Map.of("flow.maxSide", 428)),
+    BALANCED(Map.of("flow.model", "raft-large", "flow.maxSide", 428, "features.model", "dino-vits8")),
     /** The paper: RAFT-large with 20 updates and DINO ViT-S/8, both in single precision. */
-    EXACT(Map.of("flow.maxSide", 854, "crf.maxSide", 1280));
+    EXACT(Map.of("flow.model", "raft-large", "flow.maxSide", 854, "features.model", "dino-vits8", "crf.maxSide", 1280)),
+    /** The default method, with instances that SAM 2.1 proposes and tracks. */
+    BEST(Map.of("outline.model", "sam2.1-hiera-tiny"));
 
-    private final Map<String, Object> changes;
+    private final Map<String, Object> settings;
 
-    Preset(Map<String, Object> changes) {
-        this.changes = changes;
+    Preset(Map<String, Object> settings) {
+        this.settings = settings;
     }
 
     public Map<String, Object> settings() {
-        Map<String, Object> settings = new LinkedHashMap<>();
-        settings.put("flow.model", "raft-large");
-        settings.put("features.model", "dino-vits8");
-        settings.putAll(changes);
         return settings;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.workflows.config.NcutConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -156,7 +157,7 @@ class ConfigLoaderTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Preset.class)
+    @EnumSource(value = Preset.class, names = "BEST", mode = EnumSource.Mode.EXCLUDE)
     void aPresetComesBeforeEverythingElse(Preset preset) {
         FlowCutConfig config = loader(Map.of("FLOWCUT_FLOW_MAX_SIDE", "640"))
                 .load(Optional.of(preset), Optional.empty(), List.of("features.model=mine"));
@@ -166,5 +167,14 @@ class ConfigLoaderTest {
         preset.settings()
                 .keySet()
                 .forEach(key -> assertThat(new ConfigSchema().find(key)).as(key).isPresent());
+    }
+
+    @Test
+    void theBestPresetIsTheDefaultMethodWithSam() {
+        PipelineConfig best = loader(Map.of())
+                .load(Optional.of(Preset.BEST), Optional.empty(), List.of())
+                .pipeline();
+        assertThat(best.labelledBy()).isEqualTo("flowcut, outlines by sam2.1-hiera-tiny");
+        assertThat(best.flow()).isEqualTo(PipelineConfig.DEFAULT.flow());
     }
 }

@@ -58,6 +58,16 @@ class HubModelsTest {
 
     @Test
     void outlinesBySamAreSaidToBeSoAndAreDrawnOnce() throws IOException {
+        Outputs.Run missing = Outputs.label(
+                Outputs.clip(folder.resolve("clip"), FRAMES),
+                folder.resolve("out"),
+                "--preset",
+                "best",
+                "--set",
+                "models.cache=" + folder);
+        assertThat(missing.exitCode()).isEqualTo(1);
+        assertThat(missing.err()).contains("flowcut models add facebook/sam2.1-hiera-tiny");
+
         add("facebook/sam2.1-hiera-tiny");
         Outputs.Run run = label("outline.model=sam2.1-hiera-tiny");
         assertThat(run.json().get("tracks").asInt()).isPositive();

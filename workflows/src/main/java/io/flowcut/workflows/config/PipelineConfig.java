@@ -13,7 +13,7 @@ public record PipelineConfig(
         OutlineConfig outline,
         FootageConfig footage,
         ClassesConfig classes,
- InstancesConfig instances) {
+        InstancesConfig instances) {
     /** What {@link #labelledBy} says of the labels of a trained model. */
     public static final String MODEL = "model";
 
@@ -28,7 +28,8 @@ public record PipelineConfig(
             DatasetConfig.DEFAULT,
             OutlineConfig.DEFAULT,
             FootageConfig.DEFAULT,
-            ClassesConfig.DEFAULT, InstancesConfig.DEFAULT);
+            ClassesConfig.DEFAULT,
+            InstancesConfig.DEFAULT);
 
     public PipelineConfig {
         // In histories of earlier programs they are missing.
@@ -64,16 +65,7 @@ public record PipelineConfig(
             MatchingConfig matching,
             PredictionConfig prediction,
             DatasetConfig dataset) {
-        this(
-                chunk,
-                flow,
-                features,
-                ncut,
-                crf,
-                matching,
-                prediction,
-                dataset,
-                OutlineConfig.DEFAULT);
+        this(chunk, flow, features, ncut, crf, matching, prediction, dataset, OutlineConfig.DEFAULT);
     }
 
     /** The sections that release a956d5a had; the later ones have their defaults. */
@@ -87,7 +79,19 @@ public record PipelineConfig(
             PredictionConfig prediction,
             DatasetConfig dataset,
             OutlineConfig outline) {
-        this(chunk, flow, features, ncut, crf, matching, prediction, dataset, outline, FootageConfig.DEFAULT, ClassesConfig.DEFAULT, InstancesConfig.DEFAULT);
+        this(
+                chunk,
+                flow,
+                features,
+                ncut,
+                crf,
+                matching,
+                prediction,
+                dataset,
+                outline,
+                FootageConfig.DEFAULT,
+                ClassesConfig.DEFAULT,
+                InstancesConfig.DEFAULT);
     }
 
     /** The same with another way to name tracks. */

@@ -16,7 +16,6 @@ import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
-import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
@@ -227,8 +226,7 @@ class VideoWorkflowTest {
                 d.matching(),
                 new PredictionConfig(trained, 1, 0.3),
                 d.dataset(),
-                new OutlineConfig(masks),
-                FootageConfig.DEFAULT);
+                new OutlineConfig(masks));
         VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);
 
         workflow.labelVideo(new VideoRequest(FakeSteps.video("v"), config, Optional.empty()));
@@ -641,8 +639,7 @@ class VideoWorkflowTest {
                 c.matching(),
                 c.prediction(),
                 c.dataset(),
-                new OutlineConfig("sam"),
-                FootageConfig.DEFAULT);
+                new OutlineConfig("sam"));
         VideoResult result = LabellingWorkers.start(environment, steps)
                 .video(ID)
                 .labelVideo(new VideoRequest(video("v"), outlined, Optional.empty()));

@@ -1,6 +1,7 @@
 package io.flowcut.activities.instances.sam;
 
 import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.models.sam2.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,7 +16,7 @@ final class Crops {
     private static final double LEAST_UNIT = 1 / 12.0;
 
     /** How many times the area of an object's own crop another one may have. */
-    private static final double WIDEST = 5;
+    private static final double WIDEST = 8;
 
     private final Box whole;
     private final List<Crop> chosen = new ArrayList<>();
@@ -35,6 +36,35 @@ final class Crops {
         Crop crop = new Crop(frame, around(object, MARGIN));
         chosen.add(crop);
         return crop;
+    }
+
+    /** A proposal in a crop as a mask of the frame. */
+    SamMask mask(Crop crop, Proposal proposal) {
+        return new SamMask(crop, proposal, whole.width(), whole.height());
+    }
+
+    /** Prepares one crop for several objects of a frame, as far as each of them is still seen closely enough in it. */
+    void share(int frame, List<Box> objects) {
+        List<Box> group = new ArrayList<>();
+        for (Box object : objects) {
+            group.add(object);
+            Crop crop = common(frame, group);
+            if (!group.stream().allMatch(member -> isClose(crop, member))) {
+                group.remove(group.size() - 1);
+            }
+        }
+        if (group.size() > 1) {
+            chosen.add(common(frame, group));
+        }
+    }
+
+    private Crop common(int frame, List<Box> objects) {
+        return new Crop(
+                frame,
+                objects.stream()
+                        .map(object -> around(object, MARGIN))
+                        .reduce(Box::with)
+                        .orElseThrow());
     }
 
     Crop whole(int frame) {

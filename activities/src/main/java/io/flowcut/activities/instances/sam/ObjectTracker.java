@@ -10,24 +10,25 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
- * Follows the objects of a shot through its key frames, the surest prompt first. What an object covers is taken from all prompts: so
- * tracks that were pieces of it go, and what is left of a track that held two objects prompts the second. Not thread-safe.
+ * Finds the objects of a shot and tracks them through its key frames, the surest prompt first. What an object covers is taken from all prompts.
+ * So tracks that were pieces of it go, and what is left of a track that held two objects prompts the second. Not thread-safe.
  */
 final class ObjectTracker {
     /** Frames from one key frame to the next. */
     private static final int STRIDE = 4;
 
-    /** Leads that are tried, which bounds the time of a crowded shot. */
-    private static final int MOST_LEADS = 8;
+    /** Masks that must be left of a track for it to prompt a further object. */
+    private static final double LEAST_LEFT = 1;
 
-    /** Share of the weight of the first prompt from which another is tried. */
-    private static final double LEAST_WEIGHT = 0.35;
+    /** Support below which the shot does not agree on an object. */
+    private static final double LEAST_SUPPORT = 0.05;
 
-    /** Fit of a seed below which SAM makes nothing of a prompt. */
-    private static final double LEAST_FIT = 0.15;
+    /** Mean objectness below which a prompt or an object is smoke, a shadow or a reflection. */
+    private static final double LEAST_OBJECTNESS = 0.3;
 
     /** Key frames in a row without the object, after which it is looked for only where a prompt is. */
     private static final int PATIENCE = 2;
@@ -37,14 +38,19 @@ final class ObjectTracker {
 
     private final Segmenter segmenter;
     private final Crops crops;
+    private final Shot shot;
     private final NavigableSet<Integer> keys = new TreeSet<>();
 
-    ObjectTracker(Segmenter segmenter, Crops crops, int frames) {
+    ObjectTracker(Segmenter segmenter, Crops crops, Shot shot) {
         this.segmenter = segmenter;
         this.crops = crops;
-        for (int frame = 0; frame < frames; frame += STRIDE) {
+        this.shot = shot;
+        int frames = shot.pictures().size();
+        // Counted in the video, so that the frames with objectness are among them.
+        for (int frame = Math.floorMod(-shot.first(), STRIDE); frame < frames; frame += STRIDE) {
             keys.add(frame);
         }
+        keys.add(0);
         keys.add(frames - 1);
     }
 
@@ -56,34 +62,65 @@ final class ObjectTracker {
         return keys;
     }
 
-    /** The objects that tracks prompt. */
-    List<Found> process(List<PromptTrack> tracks) {
-        List<PromptTrack> prompts =
-                new ArrayList<>(tracks.stream().map(track -> track.in(keys)).toList());
-        double least = LEAST_WEIGHT
-                * prompts.stream().mapToDouble(PromptTrack::weight).max().orElse(0);
+    /** The objects that the tracks of the shot prompt. */
+    List<Found> process() {
+        List<PromptTrack> prompts = new ArrayList<>(shot.tracks().stream()
+                .map(track -> PromptTrack.of(track).in(keys))
+                .toList());
         List<Found> found = new ArrayList<>();
-        for (int tried = 0; tried < MOST_LEADS; tried++) {
-            prompts.sort(Comparator.comparingDouble(PromptTrack::weight).reversed());
-            if (prompts.isEmpty() || prompts.get(0).weight() <= least) {
-                break;
+        while (true) {
+            prompts.removeIf(prompt -> prompt.left() < LEAST_LEFT);
+            if (prompts.isEmpty()) {
+                return found;
             }
+            prompts.sort(Comparator.comparingDouble(PromptTrack::weight).reversed());
+            PromptTrack prompt = prompts.get(0);
             List<TrackedObject> others = found.stream().map(Found::object).toList();
-            Optional<SeedChoice.Seed> seed = new SeedChoice(segmenter, crops).process(prompts.get(0), others);
-
-            if (seed.isEmpty() || seed.get().fit() < LEAST_FIT) {
+            Optional<SeedChoice.Seed> seed = seed(prompt, prompts, others);
+            if (seed.isEmpty()) {
                 prompts.remove(0);
                 continue;
             }
-            TrackedObject object = new TrackedObject(prompts.get(0), seed.get().drawn());
+            TrackedObject object = new TrackedObject(prompt, seed.get().drawn());
+            SamMask first = object.seed();
+            if (!crops.showsWell(first.crop(), first.mask().box())) {
+                // The crop was chosen for the prompt, which may be a small piece of the object.
+                object.add(find(crops.of(first.frame(), first.mask().box()), object, List.of()));
+            }
             follow(object, keys.tailSet(object.seed().frame(), false), prompts);
             follow(object, keys.headSet(object.seed().frame(), false).descendingSet(), prompts);
-            if (!object.isPartOf(others)) {
+            if (!object.isPartOf(others)
+                    && hasObjectness(frame -> object.at(frame).map(SamMask::mask))) {
                 found.add(new Found(object, score(object, prompts)));
             }
-            prompts.replaceAll(prompt -> prompt.without(object));
+            prompts.replaceAll(one -> one.without(object));
+            // A prompt that is nearly as it was would give the same object again.
+            if (prompts.get(0).left() > 0.9 * prompt.left()) {
+                prompts.remove(0);
+            }
+            if (others.isEmpty()) {
+                // The best object has had a close look. The others share the encoder's work.
+                keys.forEach(frame -> crops.share(
+                        frame, masks(prompts, frame).stream().map(Rle::box).toList()));
+            }
         }
-        return found;
+    }
+
+    private Optional<SeedChoice.Seed> seed(PromptTrack prompt, List<PromptTrack> prompts, List<TrackedObject> others) {
+        if (!hasObjectness(prompt::at)) {
+            return Optional.empty();
+        }
+        return new SeedChoice(segmenter, crops)
+                .process(prompt, frame -> Rle.merge(masks(prompts, frame), false), others)
+                .filter(seed -> seed.support() >= LEAST_SUPPORT);
+    }
+
+    private boolean hasObjectness(IntFunction<Optional<Rle>> masks) {
+        return shot.objectness(masks).orElse(1) >= LEAST_OBJECTNESS;
+    }
+
+    private static List<Rle> masks(List<PromptTrack> prompts, int frame) {
+        return prompts.stream().flatMap(prompt -> prompt.at(frame).stream()).toList();
     }
 
     private void follow(TrackedObject object, Set<Integer> frames, List<PromptTrack> prompts) {
@@ -110,12 +147,12 @@ final class ObjectTracker {
 
     /** Looks a second time where the object is not as it was expected. */
     private SamMask find(Crop crop, TrackedObject object, List<SamMask> recent) {
-        SamMask first = segmenter.follow(crop, object.seed(), recent);
+        SamMask first = track(crop, object, recent);
         if (first.isSeen() && crops.showsWell(crop, first.mask().box())) {
             return first;
         }
         Crop better = first.isSeen() ? crops.of(crop.frame(), first.mask().box()) : crops.whole(crop.frame());
-        SamMask second = better.equals(crop) ? first : segmenter.follow(better, object.seed(), recent);
+        SamMask second = better.equals(crop) ? first : track(better, object, recent);
         return second.isSeen() ? second : first;
     }
 
@@ -129,10 +166,14 @@ final class ObjectTracker {
                 .map(drawn -> drawn.mask().box())
                 .reduce(Box::with)
                 .orElseThrow();
-        object.add(segmenter.follow(crops.of(frame, expected), object.seed(), around));
+        object.add(track(crops.of(frame, expected), object, around));
     }
 
-    /** SAM follows a tree as well as a dog. So an object ranks as one track of the prompts that it covers would, however long it is seen. */
+    private SamMask track(Crop crop, TrackedObject object, List<SamMask> recent) {
+        return crops.mask(crop, segmenter.follow(crop, object.seed(), recent));
+    }
+
+    /** SAM follows a tree as well as a dog. So an object ranks as one track of the prompts that it covers would, however long it is seen, and by the IoU that SAM predicts. */
     private static double score(TrackedObject object, List<PromptTrack> prompts) {
         double scores = 0;
         double frames = 0;
@@ -151,8 +192,15 @@ final class ObjectTracker {
             scores += sum / Math.max(COVERED, covered);
             frames += covered / Math.max(COVERED, covered);
         }
+        double predicted = object.seen().stream()
+                .mapToDouble(drawn -> drawn.proposal().score())
+                .average()
+                .orElse(0);
+        // The root, because the score of a track is the square of that of its masks.
         return frames == 0
                 ? 0
-                : Math.min(1, scores / Math.sqrt(frames * object.seen().size()));
+                : Math.min(
+                        1,
+                        scores * Math.sqrt(predicted / (frames * object.seen().size())));
     }
 }

@@ -17,7 +17,10 @@ import java.util.TreeMap;
  */
 record PromptTrack(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMask> track) {
     /** Share of a mask that has to be left for it to be more than a rim. */
-    private static final double LEAST_LEFT = 0.3;
+    private static final double LEAST_LEFT = 0.08;
+
+    /** Half the width of a rim, in units of the root of the mask's area. */
+    private static final double RIM = 0.035;
 
     static PromptTrack of(Track track) {
         NavigableMap<Integer, TrackMask> masks = new TreeMap<>();
@@ -31,22 +34,17 @@ record PromptTrack(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMas
         return new PromptTrack(some, track);
     }
 
-    /** What an object leaves; the score of a mask shrinks with it. */
+    /** What an object leaves, without the rim around that object. */
     PromptTrack without(TrackedObject object) {
         NavigableMap<Integer, TrackMask> left = new TreeMap<>();
         masks.forEach((frame, mask) -> {
+            long whole = whole(frame).orElseThrow().area();
             Rle rest = object.at(frame)
-                    .map(drawn -> mask.mask().without(drawn.mask()))
+                    .filter(drawn -> Rle.intersection(drawn.mask(), mask.mask()) > 0)
+                    .map(drawn -> Specks.opened(mask.mask().without(drawn.mask()), RIM * Math.sqrt((double) whole)))
                     .orElse(mask.mask());
-            if (rest.area() >= LEAST_LEFT * whole(frame).orElseThrow().area()) {
-                left.put(
-                        frame,
-                        new TrackMask(
-                                frame,
-                                rest,
-                                mask.score()
-                                        * Math.sqrt(rest.area()
-                                                / (double) mask.mask().area())));
+            if (rest.area() >= LEAST_LEFT * whole) {
+                left.put(frame, new TrackMask(frame, rest, mask.score()));
             }
         });
         return new PromptTrack(left, track);
@@ -61,8 +59,20 @@ record PromptTrack(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMas
         return Optional.ofNullable(track.get(frame)).map(TrackMask::mask);
     }
 
-    /** Ranks leads as scores rank tracks. */
+    /** How much of the track is left, in whole masks. */
+    double left() {
+        return masks.values().stream().mapToDouble(this::share).sum();
+    }
+
+    /** Ranks prompts as scores rank tracks. */
     double weight() {
-        return masks.values().stream().mapToDouble(TrackMask::score).sum() / Math.sqrt(Math.max(1, masks.size()));
+        return masks.values().stream()
+                        .mapToDouble(mask -> mask.score() * Math.sqrt(share(mask)))
+                        .sum()
+                / Math.sqrt(Math.max(1, masks.size()));
+    }
+
+    private double share(TrackMask mask) {
+        return mask.mask().area() / (double) whole(mask.frame()).orElseThrow().area();
     }
 }

@@ -14,7 +14,8 @@ final class SamMask {
     private final Crop crop;
     private final Proposal proposal;
     private final Rle mask;
-    private final BilinearSampler place = new BilinearSampler(MaskPrompts.SIDE, MaskPrompts.SIDE);
+    private final int side;
+    private final BilinearSampler place;
 
     /**
      * @param proposal covers the crop
@@ -23,6 +24,8 @@ final class SamMask {
     SamMask(Crop crop, Proposal proposal, int width, int height) {
         this.crop = crop;
         this.proposal = proposal;
+        side = (int) Math.round(Math.sqrt(proposal.logits().length));
+        place = new BilinearSampler(side, side);
         BinaryMask inside = BinaryMask.where(
                 width, height, crop.box(), pixel -> at(pixel % width, Math.floorDiv(pixel, width)) > 0);
         Specks.remove(inside);
@@ -58,7 +61,7 @@ final class SamMask {
         if (proposal.presence() <= 0 || across < 0 || across > 1 || down < 0 || down > 1) {
             return -SUREST;
         }
-        place.moveTo(across * MaskPrompts.SIDE - 0.5f, down * MaskPrompts.SIDE - 0.5f);
+        place.moveTo(across * side - 0.5f, down * side - 0.5f);
         return Math.max(-SUREST, Math.min(SUREST, place.value(proposal.logits(), 1, 0)));
     }
 }

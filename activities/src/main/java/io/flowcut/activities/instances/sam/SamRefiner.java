@@ -9,7 +9,7 @@ import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 
-/** Refines the masks of FlowCut's objects with SAM 2.1, shot by shot. Not thread-safe. */
+/** Lets SAM 2.1 propose and track the objects in FlowCut's foreground, shot by shot. Not thread-safe. */
 public final class SamRefiner implements AutoCloseable {
 
     private final Model<Sam> model;
@@ -44,9 +44,7 @@ public final class SamRefiner implements AutoCloseable {
      * @return the masks of each frame
      */
     public List<List<FrameMask>> process(Shot shot, Runnable alive) {
-        try (SamSegmenter segmenter = new SamSegmenter(model, shot.pictures(), alive)) {
-            return new ShotMasks(shot, segmenter, flow).process();
-        }
+        return new ShotMasks(shot, new SamSegmenter(model, shot.pictures(), alive), flow).process();
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.flowcut.activities.instances.sam;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.Model;
@@ -12,31 +11,27 @@ import io.flowcut.activities.models.sam2.Memory;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.models.sam2.Sam;
-import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.WeakHashMap;
 
 /** Puts the questions about a shot to SAM 2.1. Not thread-safe. */
-final class SamSegmenter implements Segmenter, AutoCloseable {
-    /** Height and width that a crop is stretched to: whole windows of SAM's attention, and a sixth of the time of its usual 1024. */
-    static final int SIDE = 448;
+final class SamSegmenter implements Segmenter {
+    /** Memory for the crops that are kept as SAM sees them, so that further objects need not encode them again. */
+    static final long KEPT_BYTES = 250L << 20;
 
-    /** Views that are kept as SAM sees them, 3 MB each. */
-    private static final int KEPT = 36;
+    /** Bytes of an encoded crop for each of its pixels. */
+    private static final long BYTES_PER_PIXEL = 16;
 
     private final Model<Sam> model;
     private final List<RgbImage> frames;
     private final Runnable alive;
     private final ImageTensor tensors;
-    private final PlaneFilter filter = new PlaneFilter();
-    private final Cache<Crop, ImageEmbedding> seen =
-            Caffeine.newBuilder().maximumSize(KEPT).executor(Runnable::run).build();
+    private final int side;
+    private final Cache<Crop, ImageEmbedding> seen;
     private final Map<SamMask, Memory> memories = new WeakHashMap<>();
 
     /**
@@ -48,23 +43,27 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
         this.frames = frames;
         this.alive = alive;
         tensors = new ImageTensor(model.card().input());
+        side = model.run("loading", Sam::side);
+        seen = Caffeine.newBuilder()
+                .maximumSize(KEPT_BYTES / (BYTES_PER_PIXEL * side * side))
+                .executor(Runnable::run)
+                .build();
     }
 
     @Override
-    public Optional<SamMask> ask(Crop crop, Rle mask) {
+    public int logits() {
+        return side / 4;
+    }
+
+    @Override
+    public List<Proposal> propose(Crop crop, Prompt prompt) {
         alive.run();
-        MaskPrompts prompts =
-                new MaskPrompts(Rle.encode(mask.decode().cut(crop.box())).resized(MaskPrompts.SIDE, MaskPrompts.SIDE));
         ImageEmbedding picture = see(crop);
-        List<Proposal> proposals = new ArrayList<>();
-        for (Prompt prompt : prompts.prompts(filter)) {
-            proposals.addAll(model.run("an image", sam -> sam.propose(picture, prompt)));
-        }
-        return prompts.answer(proposals).map(answer -> drawn(crop, answer));
+        return model.run("an image", sam -> sam.propose(picture, prompt));
     }
 
     @Override
-    public SamMask follow(Crop crop, SamMask seed, List<SamMask> recent) {
+    public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
         alive.run();
         Memory shown = memory(seed);
         List<Memory> others = recent.stream()
@@ -73,11 +72,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
                 .toList();
         ImageEmbedding picture = see(crop);
         List<Proposal> proposals = model.run("an image", sam -> sam.follow(picture, shown, others));
-        return drawn(crop, Collections.max(proposals, Comparator.comparingDouble(Proposal::score)));
-    }
-
-    private SamMask drawn(Crop crop, Proposal answer) {
-        return new SamMask(crop, answer, frames.get(0).width(), frames.get(0).height());
+        return Collections.max(proposals, Comparator.comparingDouble(Proposal::score));
     }
 
     private Memory memory(SamMask drawn) {
@@ -92,13 +87,8 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
             RgbImage frame = frames.get(crop.frame());
             Box box = crop.box();
             RgbImage part = new RgbImage(box.width(), box.height(), box.cut(frame.pixels(), frame.width(), 3));
-            Tensor stretched = tensors.of(List.of(part), SIDE, SIDE);
+            Tensor stretched = tensors.of(List.of(part), side, side);
             return model.run("an image", sam -> sam.see(stretched));
         });
-    }
-
-    @Override
-    public void close() {
-        filter.close();
     }
 }

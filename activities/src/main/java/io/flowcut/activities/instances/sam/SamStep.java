@@ -1,5 +1,6 @@
 package io.flowcut.activities.instances.sam;
 
+import io.flowcut.activities.foreground.FrameTokens;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.FrameMasksCodec;
@@ -12,22 +13,25 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntConsumer;
 
 /** The masks of a window of a video by SAM, prompted with those of the conditional random field. Not thread-safe. */
 public final class SamStep {
     /** To be raised whenever the same masks and frames give another result. */
-    private static final int VERSION = 5;
+    private static final int VERSION = 6;
 
     /** Pixels that images are reduced to, for all those of a shot are in memory. */
     private static final double MOST_PIXELS = 1024 * 576;
 
     /** Memory for the crops and memories that SAM keeps, and for the flow of a span. */
-    private static final long KEPT_BYTES = 200L << 20;
+    private static final long KEPT_BYTES = SamSegmenter.KEPT_BYTES + (100L << 20);
 
     /** Not the user's: other settings of the matching are not to ask SAM again. */
     private static final MatchingConfig MATCHING = MatchingConfig.DEFAULT;
@@ -35,13 +39,23 @@ public final class SamStep {
     private final VideoInfo video;
     private final FrameSource source;
     private final ChunkedRecords refined;
+    private final ChunkedRecords tokens;
     private final VideoMotion motion;
+    private final PipelineConfig config;
     private final int width;
     private final int height;
     private final FrameMasksCodec codec = new FrameMasksCodec();
 
-    /** @param refined masks from the first frame of the stretch on, as is the motion; all stay open */
-    public SamStep(VideoInfo video, FrameSource source, ChunkedRecords refined, VideoMotion motion) {
+    /** @param refined masks from the first frame of the stretch on, as are the tokens and the motion; all stay open */
+    public SamStep(
+            VideoInfo video,
+            FrameSource source,
+            ChunkedRecords refined,
+            ChunkedRecords tokens,
+            VideoMotion motion,
+            PipelineConfig config) {
+        this.tokens = tokens;
+        this.config = config;
         this.video = video;
         this.source = source;
         this.refined = refined;
@@ -93,7 +107,8 @@ public final class SamStep {
     private Shot read(int first, int end) {
         List<RgbImage> pictures = new ArrayList<>();
         List<List<FrameMask>> masks = new ArrayList<>();
-        TrackBuilder tracks = new TrackBuilder(MATCHING);
+        TrackBuilder tracks = TrackBuilder.of(config, MATCHING);
+        Map<Integer, FrameTokens> withObjectness = new TreeMap<>();
         for (int frame = first; frame < end; frame++) {
             RgbImage picture = source.read(frame);
             boolean fits = picture.width() == width && picture.height() == height;
@@ -102,8 +117,12 @@ public final class SamStep {
                     resized(frame - first, codec.decode(refined.next()).masks(), width, height);
             masks.add(found.masks());
             tracks.add(found.from(MATCHING.minMaskScore()), motion.next());
+            FrameTokens seen = FrameTokens.decode(tokens.next());
+            if (seen.objectness().length > 0) {
+                withObjectness.put(frame - first, seen);
+            }
         }
-        return new Shot(first, pictures, masks, tracks.finish());
+        return new Shot(first, pictures, masks, tracks.finish(), withObjectness);
     }
 
     private static FrameMasks resized(int frame, List<FrameMask> masks, int width, int height) {

@@ -1,9 +1,16 @@
 package io.flowcut.activities.instances.sam;
 
+import io.flowcut.activities.foreground.FrameTokens;
 import io.flowcut.activities.mask.FrameMask;
+import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.video.RgbImage;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.function.IntFunction;
 
 /**
  * Frames in a row without a cut, with what FlowCut found in them. Masks have the size of the images.
@@ -11,5 +18,27 @@ import java.util.List;
  * @param first the first frame's place in its video
  * @param masks of each frame
  * @param tracks through these masks; their frames count from 0
+ * @param frames by frame, those that have objectness
  */
-public record Shot(int first, List<RgbImage> pictures, List<List<FrameMask>> masks, List<Track> tracks) {}
+public record Shot(
+        int first,
+        List<RgbImage> pictures,
+        List<List<FrameMask>> masks,
+        List<Track> tracks,
+        Map<Integer, FrameTokens> frames) {
+    /** The mean objectness under the masks of something; empty if it is in no frame that has objectness. */
+    OptionalDouble objectness(IntFunction<Optional<Rle>> masks) {
+        return frames.entrySet().stream()
+                .flatMapToDouble(
+                        frame -> masks.apply(frame.getKey()).stream().mapToDouble(mask -> mean(frame.getValue(), mask)))
+                .average();
+    }
+
+    private static double mean(FrameTokens frame, Rle mask) {
+        DoubleSummaryStatistics values = new DoubleSummaryStatistics();
+        mask.forEachPixel(pixel -> values.accept(frame.objectness()[
+                pixel / mask.width() * frame.rows() / mask.height() * frame.columns()
+                        + pixel % mask.width() * frame.columns() / mask.width()]));
+        return values.getAverage();
+    }
+}

@@ -12,14 +12,17 @@ import java.util.Objects;
 
 /**
  * The masks of a shot by SAM: objects are {@linkplain ObjectTracker followed} through key frames and carried through the
- * {@linkplain Span spans} between. A mask of FlowCut's that none of them accounts for stays.
+ * {@linkplain Span spans} between. A mask of FlowCut's that none of them accounts for stays, with a lower score.
  */
 final class ShotMasks {
-    /** Drawings between key frames, for each span; what one does not use is left to the next. */
-    private static final int DRAWINGS_A_SPAN = 2;
+    /** Masks that SAM predicts between two key frames, for all objects together; what one does not use is left to the next. */
+    private static final int MASKS_A_SPAN = 1;
 
     /** Share of a mask of FlowCut's, or of an object, that they have in common when the object takes its place. */
     private static final double REPLACED = 0.3;
+
+    /** What the score of a mask of FlowCut's is multiplied by when no object accounts for it. Most are spray or parts of a crowd. */
+    private static final double UNCONFIRMED = 0.8;
 
     private final Shot shot;
     private final ObjectTracker follower;
@@ -32,19 +35,17 @@ final class ShotMasks {
         this.flow = flow;
         width = shot.pictures().get(0).width();
         height = shot.pictures().get(0).height();
-        follower = new ObjectTracker(
-                segmenter, new Crops(width, height), shot.pictures().size());
+        follower = new ObjectTracker(segmenter, new Crops(width, height), shot);
     }
 
     /** The masks of each frame, at the size of the images. */
     List<List<FrameMask>> process() {
-        List<ObjectTracker.Found> objects =
-                follower.process(shot.tracks().stream().map(PromptTrack::of).toList());
+        List<ObjectTracker.Found> objects = follower.process();
         if (objects.isEmpty()) {
             // Identities from before say nothing beside those that SAM gives in other windows.
             return shot.masks().stream()
                     .map(frame -> frame.stream()
-                            .map(own -> new FrameMask(own.mask(), own.score(), own.colours()))
+                            .map(own -> unconfirmed(own, own.mask()))
                             .toList())
                     .toList();
         }
@@ -53,7 +54,7 @@ final class ShotMasks {
         for (int first : follower.keyFrames()) {
             int last = Objects.requireNonNullElse(follower.keyFrames().higher(first), first);
             Span span = new Span(shot.pictures(), first, last, flow);
-            allowed += DRAWINGS_A_SPAN;
+            allowed += MASKS_A_SPAN;
             allowed -= span.fill(objects, follower, allowed);
             for (int frame = first; frame < Math.max(last, first + 1); frame++) {
                 frames.add(masks(objects, span, frame));
@@ -82,10 +83,14 @@ final class ShotMasks {
         Rle taken = Rle.merge(voted, false);
         for (FrameMask own : shot.masks().get(frame)) {
             if (voted.stream().noneMatch(outline -> replaces(outline, own.mask())) && !replaces(taken, own.mask())) {
-                masks.add(new FrameMask(own.mask().without(taken), own.score(), own.colours()));
+                masks.add(unconfirmed(own, own.mask().without(taken)));
             }
         }
         return masks;
+    }
+
+    private static FrameMask unconfirmed(FrameMask own, Rle left) {
+        return new FrameMask(left, UNCONFIRMED * own.score(), own.colours());
     }
 
     private static boolean replaces(Rle outline, Rle mask) {

@@ -38,6 +38,9 @@ public final class Layers {
          * twice as fast as MKL. The dilation changes no number, and makes PyTorch choose so for any number of threads.
          */
         public NDArray applyToMany(Pass pass, NDArray input) {
+            if (pass.usesBfloat16()) {
+                return Bfloat16.linear(input, pass.weight(weight), pass.weight(bias));
+            }
             Shape shape = input.getShape();
             long in = shape.tail();
             NDArray pixels = pass.compute(input).reshape(1, -1, 1, in).transpose(0, 3, 1, 2);

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 public final class Pass {
     private final NDManager manager;
     private final DataType type;
+    private final boolean bfloat16;
     private final IdentityHashMap<Parameter, NDArray> views = new IdentityHashMap<>();
 
     /**
@@ -24,8 +25,22 @@ public final class Pass {
      *     normalisation and everything that is summed up in FLOAT32
      */
     public Pass(NDManager manager, DataType type) {
+        this(manager, type, false);
+    }
+
+    private Pass(NDManager manager, DataType type, boolean bfloat16) {
         this.manager = manager;
         this.type = type;
+        this.bfloat16 = bfloat16;
+    }
+
+    /** A pass in FLOAT32, without gradients, whose large products are computed in bfloat16 on a CPU that has instructions for it. */
+    public static Pass fastest(NDManager manager) {
+        return new Pass(manager, DataType.FLOAT32, !manager.getDevice().isGpu() && Bfloat16.isFast());
+    }
+
+    boolean usesBfloat16() {
+        return bfloat16;
     }
 
     public NDManager manager() {
@@ -62,7 +77,7 @@ public final class Pass {
         try (NDManager scope = manager.newSubManager()) {
             NDArray view = input.reshape(input.getShape());
             view.attach(scope);
-            NDArray result = work.apply(new Pass(scope, type), view);
+            NDArray result = work.apply(new Pass(scope, type, bfloat16), view);
             result.attach(manager);
             return result;
         }

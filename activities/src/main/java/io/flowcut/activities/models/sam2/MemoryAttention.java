@@ -105,11 +105,11 @@ final class MemoryAttention extends Layer {
         NDArray apply(Pass pass, NDArray tokens, Turn turn, Seen memory) {
             NDArray normal = beforeOwn.apply(pass, tokens);
             NDArray x = own.apply(pass, normal, turn, new Seen(normal, normal, turn))
-                    .addi(tokens);
-            x = others.apply(pass, beforeOthers.apply(pass, x), turn, memory).addi(x);
+                    .add(tokens);
+            x = others.apply(pass, beforeOthers.apply(pass, x), turn, memory).add(x);
             return narrowing
                     .applyToMany(pass, Activation.relu(widening.applyToMany(pass, beforeWidening.apply(pass, x))))
-                    .addi(x);
+                    .add(x);
         }
     }
 

@@ -7,6 +7,7 @@ import ai.djl.nn.Parameter;
 import ai.djl.nn.convolutional.Conv2d;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layer.Start;
 import io.flowcut.activities.models.layers.Layers.Convolution;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
@@ -95,7 +96,7 @@ final class MemoryEncoder extends Layer {
                     .singletonOrThrow()
                     .transpose(0, 2, 3, 1);
             NDArray wide = Activation.gelu(widening.applyToMany(pass, normal.apply(pass, mixed)));
-            return narrowing.applyToMany(pass, wide).muli(pass.weight(scale)).addi(x);
+            return narrowing.applyToMany(pass, wide).mul(pass.weight(scale)).addi(x);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.flowcut.activities.models.sam2;
 
 import ai.djl.ndarray.NDManager;
-import ai.djl.ndarray.types.DataType;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Pass;
@@ -20,11 +19,17 @@ import java.util.function.Function;
  */
 public final class Sam implements AutoCloseable {
     private static final Prompt NO_PROMPT = new Prompt(new float[0], new int[0]);
+    /** Channels of the first stage of the sizes tiny and small. */
+    private static final int SMALL_WIDTH = 96;
 
     private final NDManager manager;
     private final SamNetwork network;
+    private final int side;
+    private final Function<NDManager, Pass> passes;
 
-    private Sam(NDManager manager, SamNetwork network) {
+    private Sam(NDManager manager, SamNetwork network, int side, Function<NDManager, Pass> passes) {
+        this.passes = passes;
+        this.side = side;
         this.manager = manager;
         this.network = network;
     }
@@ -37,12 +42,17 @@ public final class Sam implements AutoCloseable {
      * @throws FlowCutException of type BadInput when they do not belong together, or are of another kind of network
      */
     public static Sam load(NDManager manager, Path weights) {
+        return load(manager, weights, Pass::fastest);
+    }
+
+    /** @param passes says in which precision it computes */
+    static Sam load(NDManager manager, Path weights, Function<NDManager, Pass> passes) {
         try {
             JsonNode config = config(weights.resolveSibling(TransformersConfig.FILE));
             SamNetwork network = new SamNetwork(config);
             network.start(manager, 0);
             WeightsFile.load(weights, network.arrays());
-            return new Sam(manager, network);
+            return new Sam(manager, network, side(config), passes);
         } catch (RuntimeException e) {
             manager.close();
             throw e;
@@ -55,6 +65,17 @@ public final class Sam implements AutoCloseable {
             throw FlowCutException.badInput(file.toString(), "not of SAM 2, such as facebook/sam2.1-hiera-tiny");
         }
         return config;
+    }
+
+    private static int side(JsonNode config) {
+        // All sizes were trained at 1024. Tiny and small lose little at half of that, and the wider ones lose their
+        // lead.
+        return config.at("/vision_config/backbone_config/hidden_size").asInt() > SMALL_WIDTH ? 1024 : 512;
+    }
+
+    /** The height and width of the images that suit this size of the network. */
+    public int side() {
+        return side;
     }
 
     /**
@@ -94,7 +115,7 @@ public final class Sam implements AutoCloseable {
 
     private <T> T compute(Function<Pass, T> work) {
         try (NDManager scope = manager.newSubManager()) {
-            return Pass.withoutGradients(() -> work.apply(new Pass(scope, DataType.FLOAT32)));
+            return Pass.withoutGradients(() -> work.apply(passes.apply(scope)));
         }
     }
 

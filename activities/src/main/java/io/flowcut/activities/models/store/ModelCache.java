@@ -49,9 +49,19 @@ public final class ModelCache {
                     ErrorType.MISSING_MODEL,
                     "model " + nameOrPath + ": not in " + root + ", which holds "
                             + (names.isEmpty() ? "no model" : String.join(", ", names))
-                            + " (flowcut models add brings models in)");
+                            + " (" + remedy(nameOrPath) + ")");
         }
         return ModelFolder.open(folder);
+    }
+
+    /** The command that adds a model, in full where its name tells who publishes it on the hub. */
+    private static String remedy(String name) {
+        if (name.startsWith("sam2") || name.startsWith("dinov2-")) {
+            return "flowcut models add facebook/" + name + " adds it";
+        }
+        return name.startsWith("siglip")
+                ? "flowcut models add google/" + name + " adds it"
+                : "flowcut models add brings models in";
     }
 
     /** Names of the folders that look like models, sorted. */

@@ -3,6 +3,7 @@ package io.flowcut.activities.instances.sam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.mask.Box;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CropsTest {
@@ -14,6 +15,15 @@ class CropsTest {
         assertThat(crops.of(0, new Box(45, 25, 20, 30))).isEqualTo(first);
         assertThat(crops.of(1, new Box(45, 25, 20, 30)).frame()).isEqualTo(1);
         assertThat(crops.of(0, new Box(62, 50, 4, 4)).box()).isEqualTo(new Box(59, 47, 10, 10));
+    }
+
+    @Test
+    void objectsOfOneSizeShareACropThatIsPreparedForThemAndATinyOneDoesNot() {
+        List<Box> objects = List.of(
+                new Box(10, 10, 30, 30), new Box(70, 20, 30, 30), new Box(50, 60, 30, 30), new Box(60, 50, 3, 3));
+        crops.share(0, objects);
+        assertThat(objects.stream().map(object -> crops.of(0, object)).distinct())
+                .hasSize(2);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.flowcut.activities.instances.sam;
 
-import static io.flowcut.activities.instances.sam.MaskPromptsTest.rectangle;
+import static io.flowcut.activities.instances.sam.Rectangles.rectangle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.flow.FlowField;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class MaskVoteTest {
-    private static final int SIDE = MaskPrompts.SIDE;
+    private static final int SIDE = Rectangles.SIDE;
     private static final Rle OBJECT = rectangle(30, 30, 70, 60);
     private static final Rle WITH_SHADOW = rectangle(30, 30, 70, 70);
 
@@ -24,7 +24,7 @@ class MaskVoteTest {
     }
 
     private static MaskVote.Claim claim(Rle outline, Way way, Optional<Rle> track) {
-        return new MaskVote.Claim(List.of(new WarpedMask(MaskPromptsTest.drawn(0, outline), way, 1)), track);
+        return new MaskVote.Claim(List.of(new WarpedMask(Rectangles.drawn(0, outline), way, 1)), track);
     }
 
     private static List<Rle> vote(MaskVote.Claim... claims) {

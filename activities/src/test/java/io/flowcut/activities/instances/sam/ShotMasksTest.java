@@ -1,22 +1,26 @@
 package io.flowcut.activities.instances.sam;
 
-import static io.flowcut.activities.instances.sam.MaskPromptsTest.rectangle;
+import static io.flowcut.activities.instances.sam.Rectangles.rectangle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.flow.DisFlow;
+import io.flowcut.activities.foreground.FrameTokens;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -25,13 +29,14 @@ import org.junit.jupiter.api.Test;
 
 /** With a network that knows the true objects, and black pictures, in which the flow sees nothing move. */
 class ShotMasksTest {
-    private static final int SIDE = MaskPrompts.SIDE;
+    private static final int SIDE = Rectangles.SIDE;
     private static final int FRAMES = 25;
     private static final Rle NOTHING = rectangle(0, 0, 0, 0);
     private static final Rle LEFT = rectangle(10, 30, 40, 70);
     private static final Rle RIGHT = rectangle(40, 30, 65, 70);
 
     private final Set<Integer> looked = new TreeSet<>();
+    private final Map<Integer, FrameTokens> objectness = new TreeMap<>();
 
     @BeforeAll
     static void loadLibraries() {
@@ -39,24 +44,42 @@ class ShotMasksTest {
     }
 
     private record Knowing(List<IntFunction<Rle>> objects, Set<Integer> looked) implements Segmenter {
-        private Optional<IntFunction<Rle>> meant(int frame, Rle mask) {
+        @Override
+        public int logits() {
+            return SIDE;
+        }
+
+        /** The object under the first point; for a box, all objects that reach into it. */
+        @Override
+        public List<Proposal> propose(Crop crop, Prompt prompt) {
+            float[] at = prompt.points();
+            int last = at.length - 2;
+            Rle asked = prompt.labels().length == 1
+                    ? rectangle((int) at[0] / 4, (int) at[1] / 4, (int) at[0] / 4 + 1, (int) at[1] / 4 + 1)
+                    : rectangle(
+                            (int) at[last - 2] / 4, (int) at[last - 1] / 4, (int) at[last] / 4, (int) at[last + 1] / 4);
             return objects.stream()
-                    .filter(object -> object.apply(frame).iou(mask) > 0)
-                    .max(Comparator.comparingDouble(
-                            object -> object.apply(frame).iou(mask)));
+                    .map(object -> in(crop, object))
+                    .filter(mask -> mask.iou(asked) > (prompt.labels().length == 1 ? 0 : 0.2))
+                    .reduce((one, other) -> Rle.merge(List.of(one, other), false))
+                    .map(mask -> Rectangles.proposal(mask, 0.9f))
+                    .stream()
+                    .toList();
         }
 
         @Override
-        public Optional<SamMask> ask(Crop crop, Rle mask) {
-            return meant(crop.frame(), mask)
-                    .map(object -> MaskPromptsTest.drawn(crop.frame(), object.apply(crop.frame())));
-        }
-
-        @Override
-        public SamMask follow(Crop crop, SamMask seed, List<SamMask> recent) {
+        public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
             looked.add(crop.frame());
-            return MaskPromptsTest.drawn(
-                    crop.frame(), meant(seed.frame(), seed.mask()).orElseThrow().apply(crop.frame()));
+            IntFunction<Rle> meant = Collections.max(
+                    objects,
+                    Comparator.comparingDouble(
+                            object -> object.apply(seed.frame()).iou(seed.mask())));
+            return Rectangles.proposal(in(crop, meant), 0.9f);
+        }
+
+        private static Rle in(Crop crop, IntFunction<Rle> object) {
+            return Rle.encode(object.apply(crop.frame()).decode().cut(crop.box()))
+                    .resized(SIDE, SIDE);
         }
     }
 
@@ -77,7 +100,11 @@ class ShotMasksTest {
                         .toList())
                 .toList();
         Shot shot = new Shot(
-                0, Collections.nCopies(FRAMES, new RgbImage(SIDE, SIDE, new byte[3 * SIDE * SIDE])), masks, tracks);
+                0,
+                Collections.nCopies(FRAMES, new RgbImage(SIDE, SIDE, new byte[3 * SIDE * SIDE])),
+                masks,
+                tracks,
+                objectness);
         try (DisFlow flow = new DisFlow(FlowConfig.DEFAULT)) {
             return new ShotMasks(shot, new Knowing(objects, looked), flow).process();
         }
@@ -87,7 +114,7 @@ class ShotMasksTest {
         assertThat(frames)
                 .hasSize(FRAMES)
                 .allSatisfy(
-                        frame -> assertThat(frame).extracting(FrameMask::mask).containsExactly(masks));
+                        frame -> assertThat(frame).extracting(FrameMask::mask).containsExactlyInAnyOrder(masks));
     }
 
     @Test
@@ -125,6 +152,28 @@ class ShotMasksTest {
         List<List<FrameMask>> frames = outline(List.of(leaving), List.of(leaving));
         assertThat(frames.subList(0, 15)).allMatch(masks -> masks.size() == 1);
         assertThat(frames.subList(15, FRAMES)).allMatch(List::isEmpty);
+    }
+
+    @Test
+    void whatIsLeftOfATrackIsNoObjectWithoutObjectness() {
+        float[] values = new float[SIDE * SIDE];
+        LEFT.forEachPixel(pixel -> values[pixel] = 1);
+        objectness.put(4, new FrameTokens(SIDE, SIDE, new float[0], new float[0], values, new float[0]));
+        allShow(outline(List.of(t -> LEFT, t -> RIGHT), List.of(t -> rectangle(10, 30, 65, 70))), LEFT);
+    }
+
+    @Test
+    void twelveObjectsAreAllTrackedAndOneThatEntersLateIsFound() {
+        List<IntFunction<Rle>> objects = IntStream.range(0, 12)
+                .<IntFunction<Rle>>mapToObj(i -> t -> i == 11 && t < 16
+                        ? NOTHING
+                        : rectangle(4 + 26 * (i % 4), 4 + 30 * (i / 4), 24 + 26 * (i % 4), 24 + 30 * (i / 4)))
+                .toList();
+        List<List<FrameMask>> frames = outline(objects, objects);
+        assertThat(frames.get(0)).hasSize(11);
+        assertThat(frames.get(20))
+                .hasSize(12)
+                .allMatch(mask -> mask.identity() != null && mask.identity().whole());
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The network as its authors published it. */
 @Tag("slow")
 class RealSamTest {
-    private static final int SIDE = 448;
+    private static final int SIDE = 512;
     private static final ImageTensor PICTURES = new ImageTensor(
             new ModelCard.Input(ModelCard.Input.IMAGENET_MEAN, ModelCard.Input.IMAGENET_STD, 1, Optional.empty()));
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import ai.djl.Device;
+import ai.djl.ndarray.types.DataType;
+import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.runtime.Engines;
@@ -46,7 +48,10 @@ class SamTest {
     }
 
     private static Sam load(Path weights) {
-        return Sam.load(new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu()), weights);
+        return Sam.load(
+                new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu()),
+                weights,
+                scope -> new Pass(scope, DataType.FLOAT32));
     }
 
     @BeforeEach

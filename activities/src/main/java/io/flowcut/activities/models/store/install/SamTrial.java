@@ -15,6 +15,7 @@ import io.flowcut.workflows.config.FlowConfig;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** Whether a network draws outlines: that of a disc on a textured image, of which it is shown the inner part. */
 final class SamTrial {
@@ -48,7 +49,8 @@ final class SamTrial {
                 0,
                 List.of(new RgbImage(WIDTH, HEIGHT, pixels)),
                 List.of(List.of(middle)),
-                List.of(new Track(1, 1, List.of(new TrackMask(0, middle.mask(), 1)))));
+                List.of(new Track(1, 1, List.of(new TrackMask(0, middle.mask(), 1)))),
+                Map.of());
         List<FrameMask> drawn;
         try (SamRefiner outliner = new SamRefiner(runtime, model, new DisFlow(FlowConfig.DEFAULT))) {
             drawn = outliner.process(shot, () -> {}).get(0);
