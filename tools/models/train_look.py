@@ -3,7 +3,7 @@
 
   train_look.py out/labels... --out tools/models/weights/look.bin
 
-Each FOLDER is the output of flowcut label for folders of pictures. The transformer whose features it judges is that of objectness.bin, which
+Each FOLDER is the output of flowcut label for folders of pictures. The transformer whose features it judges is that of --backbone, which
 stays as it is. --folds N also writes FILE.1 to FILE.N, each trained without every Nth subject, to measure by; FILE.1.txt names the subjects
 that the first one did not see. What tells objects apart takes most of the time: --anchors FILE keeps that of earlier weights. Needs
 requirements.txt.

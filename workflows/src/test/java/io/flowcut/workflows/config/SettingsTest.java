@@ -70,7 +70,10 @@ class SettingsTest {
             if (outside > 0) {
                 values.add(Double.NaN);
             }
-        } else if (type == String.class && outside > 0) {
+        } else if (type == String.class
+                && outside > 0
+                && !Settings.allowed(setting).isEmpty()) {
+            // Times, areas and class lists have parsers and tests of their own.
             values.add("something else");
         }
         return values;

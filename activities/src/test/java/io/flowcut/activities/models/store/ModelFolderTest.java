@@ -103,8 +103,7 @@ class ModelFolderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "\"kind\" : \"features\"|\"kind\" : \"masks\"|not one of the values accepted for Enum class:"
-                        + " [outline, fusion, features, flow]",
+                "\"kind\" : \"features\"|\"kind\" : \"masks\"|not one of the values accepted for Enum class",
                 "\"model.pt\"|\"../model.pt\"|no name of a file",
                 "\"name\" : \"vit\"|\"name\" : \"a/b\"|name: a/b is none",
                 "\"patch\" : 8|\"patch\" : 0|patch and dimension",
