@@ -51,8 +51,9 @@ def subjects(
     for name in sorted(found):
         for file, mask in [frame for video in found[name] for frame in video][::2]:
             image = np.array(transformer.opened(file), np.float32)
-            opacity = smoke(*image.shape[:2], choice) * (choice.random() < 0.5)
-            shade = np.float32(choice.uniform(150, 250)) * (1 - 0.15 * smoke(*image.shape[:2], choice))
+            height, width = image.shape[:2]
+            opacity = smoke(height, width, choice) * (choice.random() < 0.5)
+            shade = np.float32(choice.uniform(150, 250)) * (1 - 0.15 * smoke(height, width, choice))
             image += opacity[..., None] * (shade[..., None] - image)
             # The program enlarges small frames without interpolation.
             image = Camera.random(choice).record(image, cv2.INTER_NEAREST)
