@@ -173,7 +173,10 @@ final class ObjectTracker {
         return crops.mask(crop, segmenter.follow(crop, object.seed(), recent));
     }
 
-    /** SAM follows a tree as well as a dog. So an object ranks as one track of the prompts that it covers would, however long it is seen, and by the IoU that SAM predicts. */
+    /**
+     * SAM tracks a tree as well as a dog. So an object scores as the prompts that it covers do, however long it is seen, and by the IoU that SAM
+     * predicts.
+     */
     private static double score(TrackedObject object, List<PromptTrack> prompts) {
         double scores = 0;
         double frames = 0;

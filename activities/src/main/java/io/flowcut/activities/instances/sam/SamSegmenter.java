@@ -15,8 +15,6 @@ import io.flowcut.activities.video.RgbImage;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.WeakHashMap;
 
 /** Puts the questions about a shot to SAM 2.1. Not thread-safe. */
 final class SamSegmenter implements Segmenter {
@@ -26,13 +24,16 @@ final class SamSegmenter implements Segmenter {
     /** Bytes of an encoded crop for each of its pixels. */
     private static final long BYTES_PER_PIXEL = 16;
 
+    /** Bounds SAM's memories of masks, which take a byte a pixel each. A crowded shot would otherwise fill the heap with them. */
+    private static final long MEMORIES_BYTES = 50L << 20;
+
     private final Model<Sam> model;
     private final List<RgbImage> frames;
     private final Runnable alive;
     private final ImageTensor tensors;
     private final int side;
     private final Cache<Crop, ImageEmbedding> seen;
-    private final Map<SamMask, Memory> memories = new WeakHashMap<>();
+    private final Cache<SamMask, Memory> memories;
 
     /**
      * @param model stays open
@@ -46,6 +47,10 @@ final class SamSegmenter implements Segmenter {
         side = model.run("loading", Sam::side);
         seen = Caffeine.newBuilder()
                 .maximumSize(KEPT_BYTES / (BYTES_PER_PIXEL * side * side))
+                .executor(Runnable::run)
+                .build();
+        memories = Caffeine.newBuilder()
+                .maximumSize(MEMORIES_BYTES / side / side)
                 .executor(Runnable::run)
                 .build();
     }
@@ -76,7 +81,7 @@ final class SamSegmenter implements Segmenter {
     }
 
     private Memory memory(SamMask drawn) {
-        return memories.computeIfAbsent(drawn, key -> {
+        return memories.get(drawn, key -> {
             ImageEmbedding picture = see(drawn.crop());
             return model.run("an image", sam -> sam.remember(picture, drawn.proposal()));
         });
