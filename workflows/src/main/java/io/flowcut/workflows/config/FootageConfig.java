@@ -18,7 +18,10 @@ public record FootageConfig(
                 "where labelling ends, written like footage.start; that frame is not labelled; empty = after the last frame")
         String end,
 
-        @Setting(value = "frames a second to label; the frames between them get no labels; 0 = all frames", min = 0)
+        @Setting(
+                value = "frames a second to label; the frames between them get no labels; 0 = all frames",
+                min = 0,
+                max = 10000)
         double fps,
 
         @Setting(
