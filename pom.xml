@@ -50,6 +50,7 @@
     <commons.compress.version>1.27.1</commons.compress.version>
     <commons.lang.version>3.18.0</commons.lang.version>
     <caffeine.version>3.2.4</caffeine.version>
+    <mlflow.version>2.17.2</mlflow.version>
     <okhttp.version>5.3.2</okhttp.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>

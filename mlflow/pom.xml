@@ -11,7 +11,7 @@
 
   <artifactId>flowcut-mlflow</artifactId>
   <name>FlowCut MLflow tracking</name>
-  <description>Experiment tracking on the MLflow REST API with a durable local outbox.</description>
+  <description>Experiment tracking with MLflow's Java client and a durable local outbox.</description>
 
   <dependencies>
     <dependency>
@@ -25,6 +25,11 @@
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jdk8</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.mlflow</groupId>
+      <artifactId>mlflow-client</artifactId>
+      <version>${mlflow.version}</version>
     </dependency>
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
@@ -62,6 +67,11 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <excludes>
+                <exclude>logback-test.xml</exclude>
+              </excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -65,12 +65,32 @@ final class ArtifactProxy {
         }
         Place place = new Place(folder, path);
         if (!parts || length < minimumForParts || !uploadParts(place, file, length, alive)) {
-            HttpUrl target = place.url("artifacts").addPathSegment(place.name()).build();
-            server.put("artifact " + path, target, new FileContent(file, 0, length, alive));
+            server.put("artifact " + path, place.file(), new FileContent(file, 0, length, alive));
         }
     }
 
-    /** Where a file goes, in the words of the server's interface. */
+    /**
+     * Downloads all files below a folder.
+     *
+     * @param folder URI of this scheme
+     * @param target an empty folder
+     */
+    void download(String folder, Path target) {
+        for (JsonNode entry : server.get("the list of " + folder, new Place(folder, "").listing())
+                .path("files")) {
+            String name = entry.path("path").asText();
+            if (name.matches("\\.{0,2}|(?s).*[/\\\\\\p{Cntrl}].*")) {
+                throw new TrackingException(server.name() + ": " + folder + " has a file whose name is not allowed");
+            }
+            if (entry.path("is_dir").asBoolean()) {
+                download(folder + "/" + name, target.resolve(name));
+            } else {
+                server.download("artifact " + name, new Place(folder, name).file(), target.resolve(name));
+            }
+        }
+    }
+
+    /** Where a file lies, in the words of the server's interface. */
     private final class Place {
         private final String host;
         private final String folder;
@@ -88,6 +108,18 @@ final class ArtifactProxy {
 
         String name() {
             return path.substring(path.lastIndexOf('/') + 1);
+        }
+
+        HttpUrl file() {
+            return url("artifacts").addPathSegment(name()).build();
+        }
+
+        /** Address of the list of the file's folder. */
+        HttpUrl listing() {
+            return server.address(host)
+                    .addPathSegments("api/2.0/mlflow-artifacts/artifacts")
+                    .addQueryParameter("path", folder)
+                    .build();
         }
 
         /** Address of the file's folder in a part of the interface. */

@@ -49,16 +49,21 @@ final class Certificates {
         this.environment = environment;
     }
 
-    /** @throws TrackingException when a file cannot be used, or the variables contradict each other */
-    void apply(OkHttpClient.Builder http) {
+    /**
+     * Returns whether anything differs from Java's defaults.
+     *
+     * @param trustAll whether a Databricks profile says so
+     * @throws TrackingException when a file cannot be used, or the variables contradict each other
+     */
+    boolean apply(OkHttpClient.Builder http, boolean trustAll) {
         String server = environment.getOrDefault(SERVER, "");
         String client = environment.getOrDefault(CLIENT, "");
-        boolean insecure = insecure();
+        boolean insecure = insecure() || trustAll;
         if (insecure && !server.isEmpty()) {
             throw new TrackingException(INSECURE + " and " + SERVER + " are both set; allowed: one of them");
         }
         if (!insecure && server.isEmpty() && client.isEmpty()) {
-            return;
+            return false;
         }
         KeyManager[] keys = client.isEmpty() ? new KeyManager[0] : read(CLIENT, client, Certificates::keys);
         X509TrustManager trust = insecure ? new TrustAll() : read(SERVER, server, Certificates::trust);
@@ -72,6 +77,7 @@ final class Certificates {
         if (insecure) {
             http.hostnameVerifier((host, session) -> true);
         }
+        return true;
     }
 
     private boolean insecure() {

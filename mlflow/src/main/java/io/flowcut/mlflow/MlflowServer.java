@@ -3,18 +3,31 @@ package io.flowcut.mlflow;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
+import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.mlflow.api.proto.Service.CreateExperiment;
+import org.mlflow.api.proto.Service.CreateRun;
+import org.mlflow.api.proto.Service.Metric;
+import org.mlflow.api.proto.Service.Param;
+import org.mlflow.api.proto.Service.RunInfo;
+import org.mlflow.api.proto.Service.RunStatus;
+import org.mlflow.api.proto.Service.RunTag;
+import org.mlflow.api.proto.Service.ViewType;
 
-/** What MLflow is told of runs, in the words of its REST API. */
+/** What MLflow is told of runs, through its Java client. */
 final class MlflowServer implements AutoCloseable {
     /** Tag by which a run that was made before is found again. */
     static final String RUN_KEY_TAG = "flowcut.runKey";
@@ -24,8 +37,14 @@ final class MlflowServer implements AutoCloseable {
 
     private static final String KIND = "custom_model_development";
 
-    /** Status of a run that has not ended. */
-    private static final String RUNNING = "RUNNING";
+    /** Tag with the description of a run, in Markdown. */
+    private static final String NOTE_TAG = "mlflow.note.content";
+
+    /** So many links fit into a description, and so many ids into a tag. */
+    private static final int MOST_LINKS = 12;
+
+    private static final int MOST_IDS = 150;
+    private static final int LINK_TEXT_LENGTH = 80;
 
     // Limits of MLflow's REST API, from its documentation of runs/log-batch.
     static final int METRICS_PER_BATCH = 1000;
@@ -40,17 +59,24 @@ final class MlflowServer implements AutoCloseable {
     private final Map<String, String> environment;
     private final ArtifactUploader uploader;
     private final ServerConnection connection;
+    private final RoutedClient client;
     private final ArtifactProxy proxy;
+    private final boolean databricks;
 
     /**
      * A run as the server has it.
      *
      * @param artifacts URI of the folder of its artifacts
+     * @param created whether the server did not have it before
      */
-    record Run(String id, String experiment, String artifacts, String status) {}
+    record Run(String id, String experiment, String artifacts, RunStatus status, boolean created) {
+        Run(RunInfo info, boolean created) {
+            this(info.getRunId(), info.getExperimentId(), info.getArtifactUri(), info.getStatus(), created);
+        }
+    }
 
     /**
-     * @param uri the server, {@code http:} or {@code https:}
+     * @param uri the server, {@code http:}, {@code https:} or {@code databricks}
      * @param environment variables of MLflow's clients
      * @param uploader writes artifacts that the server does not serve
      * @throws TrackingException when the URI is not one of a server, or a variable has a value that is not allowed
@@ -59,46 +85,81 @@ final class MlflowServer implements AutoCloseable {
         this.environment = Map.copyOf(environment);
         this.uploader = uploader;
         connection = new ServerConnection(uri, this.environment);
+        client = new RoutedClient(connection);
+        databricks = HostCredentials.isDatabricks(uri);
         proxy = new ArtifactProxy(connection, this.environment);
     }
 
+    /** The run with this key: the one made before, or a new one. Making it twice gives the same run. */
+    Run ensureRun(String runKey, RunStarted started) {
+        String experiment = ensureExperiment(started.experiment());
+        return findRun(experiment, runKey).orElseGet(() -> createRun(experiment, runKey, started));
+    }
+
     /**
-     * The run with this key: the one made before, or a new one. Making it twice gives the same run.
+     * Gives a run its parameters and its first tags.
      *
      * @param parent id of the run that it is nested in
      */
-    Run ensureRun(String runKey, TrackingEvent.RunStarted started, Optional<String> parent) {
-        String experiment = ensureExperiment(started.experiment());
-        ObjectNode search = json().put("filter", "tags.`" + RUN_KEY_TAG + "` = '" + runKey + "'");
-        search.put("run_view_type", "ACTIVE_ONLY").put("max_results", 1);
-        search.putArray("experiment_ids").add(experiment);
-        JsonNode found = connection.post("runs/search", search).at("/runs/0");
-        Run run = run(found.isMissingNode() ? createRun(experiment, runKey, started) : found);
-        logBatches(run.id(), "params", PARAMS_PER_BATCH, pairs(started.params(), MlflowServer::paramValue));
+    void describe(Run run, RunStarted started, Optional<String> parent) {
+        List<Param> params = new TreeMap<>(started.params())
+                .entrySet().stream()
+                        .map(one -> Param.newBuilder()
+                                .setKey(key(one.getKey()))
+                                .setValue(paramValue(one.getValue()))
+                                .build())
+                        .toList();
+        inBatches(params, PARAMS_PER_BATCH, batch -> client.logBatch(run.id(), List.of(), batch, List.of()));
         setTags(run.id(), started.tags());
         parent.ifPresent(id -> setTags(run.id(), Map.of("mlflow.parentRunId", id)));
-        return run;
     }
 
-    private static Run run(JsonNode run) {
-        JsonNode info = run.path("info");
-        return new Run(
-                info.path("run_id").asText(),
-                info.path("experiment_id").asText(),
-                info.path("artifact_uri").asText(),
-                info.path("status").asText());
+    private Optional<Run> findRun(String experiment, String runKey) {
+        return client.searchRuns(List.of(experiment), filter(runKey), ViewType.ACTIVE_ONLY, 1).getItems().stream()
+                .findFirst()
+                .map(run -> new Run(run.getInfo(), false));
+    }
+
+    private static String filter(String runKey) {
+        return "tags.`" + RUN_KEY_TAG + "` = '" + runKey + "'";
     }
 
     private String ensureExperiment(String name) {
         JsonNode experiment = experiment(name).orElseGet(() -> createExperiment(name));
         String id = experiment.path("experiment_id").asText();
-        for (JsonNode tag : experiment.path("tags")) {
-            if (tag.path("key").asText().equals(KIND_TAG)) {
-                return id;
-            }
+        if (!tags(experiment).containsKey(KIND_TAG)) {
+            client.setExperimentTag(id, KIND_TAG, KIND);
         }
-        connection.post("experiments/set-experiment-tag", pair(KIND_TAG, KIND).put("experiment_id", id));
         return id;
+    }
+
+    /** The tags of anything that the server describes. */
+    static Map<String, String> tags(JsonNode tagged) {
+        Map<String, String> tags = new HashMap<>();
+        for (JsonNode tag : tagged.path("tags")) {
+            tags.put(tag.path("key").asText(), tag.path("value").asText());
+        }
+        return tags;
+    }
+
+    /** Why the artifacts of an experiment's runs cannot be written, with the remedy; the experiment is made if need be. */
+    Optional<String> artifactTrouble(String experiment) {
+        String root = experiment(experiment)
+                .orElseGet(() -> createExperiment(experiment))
+                .path("artifact_location")
+                .asText();
+        return root.isEmpty() || root.startsWith(ArtifactProxy.SCHEME) || uploader.accepts(root)
+                ? Optional.empty()
+                : Optional.of(unwritable(root));
+    }
+
+    /** An experiment keeps the artifact root that it was made with, so another option of the server alone does not help. */
+    private String unwritable(String root) {
+        return connection.name() + ": FlowCut cannot write artifacts to " + root + "; set MLFLOW_EXPERIMENT_NAME to "
+                + (databricks
+                        ? ""
+                        : "a new experiment of a server that runs with --serve-artifacts --artifacts-destination, or to ")
+                + "an experiment whose artifact location is in S3";
     }
 
     String probe(String experiment) {
@@ -108,8 +169,7 @@ final class MlflowServer implements AutoCloseable {
 
     private Optional<JsonNode> experiment(String name) {
         try {
-            return Optional.of(connection
-                    .get("experiments/get-by-name", Map.of("experiment_name", name))
+            return Optional.of(client.get("experiments/get-by-name", Map.of("experiment_name", name))
                     .path("experiment"));
         } catch (RefusedException e) {
             if (e.code().equals("RESOURCE_DOES_NOT_EXIST")) {
@@ -121,23 +181,74 @@ final class MlflowServer implements AutoCloseable {
 
     private JsonNode createExperiment(String name) {
         try {
-            return connection.post("experiments/create", json().put("name", name));
+            client.createExperiment(CreateExperiment.newBuilder().setName(name).build());
         } catch (RefusedException e) {
             // Another process may have made it since we looked.
             return experiment(name).orElseThrow(() -> e);
         }
+        return experiment(name)
+                .orElseThrow(() -> new TrackingException(connection.name() + ": has lost the experiment " + name));
     }
 
-    private JsonNode createRun(String experiment, String runKey, TrackingEvent.RunStarted started) {
-        ObjectNode request = json().put("experiment_id", experiment);
-        request.put("run_name", started.name()).put("start_time", started.startMillis());
+    private Run createRun(String experiment, String runKey, RunStarted started) {
         String user = environment.getOrDefault("MLFLOW_TRACKING_USERNAME", System.getProperty("user.name"));
-        request.putArray("tags").add(pair(RUN_KEY_TAG, runKey)).add(pair("mlflow.user", user));
-        return connection.post("runs/create", request).path("run");
+        CreateRun request = CreateRun.newBuilder()
+                .setExperimentId(experiment)
+                .setRunName(started.name())
+                .setStartTime(started.startMillis())
+                .addTags(tag(RUN_KEY_TAG, runKey))
+                .addTags(tag("mlflow.user", user))
+                .build();
+        return new Run(client.createRun(request), true);
     }
 
     void setTags(String run, Map<String, String> tags) {
-        logBatches(run, "tags", TAGS_PER_BATCH, pairs(tags, MlflowServer::tagValue));
+        List<RunTag> all = new TreeMap<>(tags)
+                .entrySet().stream()
+                        .map(one -> tag(one.getKey(), one.getValue()))
+                        .toList();
+        inBatches(all, TAGS_PER_BATCH, batch -> client.logBatch(run, List.of(), List.of(), batch));
+    }
+
+    private static RunTag tag(String key, String value) {
+        return RunTag.newBuilder().setKey(key(key)).setValue(tagValue(value)).build();
+    }
+
+    /**
+     * Links the description of a run to other runs. The link to one that the server does not have yet is a search for its key,
+     * so that outboxes may be pushed in any order.
+     */
+    void link(Run run, RunStarted started, RunsLinked linked) {
+        List<String> ids = new ArrayList<>();
+        List<String> links = new ArrayList<>();
+        for (LinkedRun other : linked.runs().stream().limit(MOST_IDS).toList()) {
+            Optional<String> experiment = readableExperiment(other.experiment());
+            Optional<Run> found = experiment.flatMap(id -> findRun(id, other.key()));
+            found.ifPresent(one -> ids.add(one.id()));
+            String search = "/runs?searchFilter=" + encode(filter(other.key()));
+            String target = found.map(one -> path(one.experiment(), "/runs/" + one.id() + "?"))
+                    .orElseGet(() -> path(experiment.orElse(run.experiment()), search + "&"));
+            // Names are the user's text, and must not become markup.
+            String text = cut(other.name().replaceAll("[^\\p{L}\\p{N}_.,:/-]", " "), LINK_TEXT_LENGTH);
+            links.add("[`" + text + "`](" + target + ")");
+        }
+        int more = linked.runs().size() - MOST_LINKS;
+        String note = started.tags().getOrDefault(NOTE_TAG, "") + "\n\nMade from the " + linked.role() + " of "
+                + String.join(", ", links.subList(0, Math.min(MOST_LINKS, links.size())))
+                + (more > 0 ? " and " + more + " more." : ".");
+        setTags(run.id(), Map.of(NOTE_TAG, note.strip(), "flowcut.runs." + linked.role(), String.join(",", ids)));
+    }
+
+    /** The id of an experiment; another team's may be closed to this user, which must not hold up the link for ever. */
+    private Optional<String> readableExperiment(String name) {
+        try {
+            return experiment(name).map(found -> found.path("experiment_id").asText());
+        } catch (RefusedException e) {
+            if (e.isForbidden()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /**
@@ -147,25 +258,24 @@ final class MlflowServer implements AutoCloseable {
      */
     void logMetrics(String run, List<MetricPoint> points) {
         Map<String, Long> last = new HashMap<>();
-        for (JsonNode metric : connection.get("runs/get", Map.of("run_id", run)).at("/run/data/metrics")) {
+        for (JsonNode metric : client.get("runs/get", Map.of("run_id", run)).at("/run/data/metrics")) {
             last.put(metric.path("key").asText(), metric.path("step").asLong());
         }
-        List<ObjectNode> all = points.stream()
+        List<Metric> all = points.stream()
                 .filter(point -> point.step() > last.getOrDefault(key(point.key()), -1L))
-                .map(point -> json().put("key", key(point.key()))
-                        .put("value", point.value())
-                        .put("timestamp", point.timeMillis())
-                        .put("step", point.step()))
+                .map(point -> Metric.newBuilder()
+                        .setKey(key(point.key()))
+                        .setValue(point.value())
+                        .setTimestamp(point.timeMillis())
+                        .setStep(point.step())
+                        .build())
                 .toList();
-        logBatches(run, "metrics", METRICS_PER_BATCH, all);
+        inBatches(all, METRICS_PER_BATCH, batch -> client.logBatch(run, batch, List.of(), List.of()));
     }
 
-    /** @param kind what the items are, in the words of runs/log-batch */
-    private void logBatches(String run, String kind, int size, List<ObjectNode> items) {
+    private static <T> void inBatches(List<T> items, int size, Consumer<List<T>> send) {
         for (int i = 0; i < items.size(); i += size) {
-            ObjectNode request = json().put("run_id", run);
-            request.putArray(kind).addAll(items.subList(i, Math.min(items.size(), i + size)));
-            connection.post("runs/log-batch", request);
+            send.accept(items.subList(i, Math.min(items.size(), i + size)));
         }
     }
 
@@ -181,8 +291,7 @@ final class MlflowServer implements AutoCloseable {
         } else if (uploader.accepts(folder)) {
             uploader.upload(folder.replaceFirst("/+$", "") + "/" + artifactPath, file);
         } else {
-            throw new TrackingException(connection.name() + ": artifacts lie at " + folder
-                    + ", neither behind the server nor in S3; start it with --serve-artifacts");
+            throw new TrackingException(unwritable(folder));
         }
     }
 
@@ -199,48 +308,60 @@ final class MlflowServer implements AutoCloseable {
         ObjectNode input = request.putArray("datasets").addObject();
         input.putArray("tags").addObject().put("key", "mlflow.data.context").put("value", dataset.context());
         input.set("dataset", described);
-        connection.post("runs/log-inputs", request);
+        client.post("runs/log-inputs", request);
     }
 
     /** Registers a version of a model, once for each run, and makes it the champion where it is the better one. */
     void registerModel(Run run, TrackingEvent.ModelRegistered model) {
-        new ModelRegistry(connection).register(run.id(), run.artifacts() + "/" + model.artifactPath(), model);
+        new ModelRegistry(client).register(run.id(), run.artifacts() + "/" + model.artifactPath(), model);
+    }
+
+    ModelVersion findModel(String uri) {
+        return new ModelRegistry(client).find(uri);
+    }
+
+    /** Downloads the files of a version that lie behind the server. */
+    void download(ModelVersion model, Path folder) {
+        if (!model.files().startsWith(ArtifactProxy.SCHEME)) {
+            throw new TrackingException(connection.name() + ": FlowCut cannot read " + model.files()
+                    + "; fetch the model with mlflow artifacts download -u " + model.uri() + ", and name its folder");
+        }
+        proxy.download(model.files().replaceFirst("/+$", ""), folder);
     }
 
     /** Page of a run in MLflow's web interface. */
     String page(Run run) {
-        String workspace = environment.getOrDefault("MLFLOW_WORKSPACE", "").strip();
-        return connection.name() + "/#/experiments/" + run.experiment() + "/runs/" + run.id()
-                + "?workflowType=machine_learning"
-                + (workspace.isEmpty() ? "" : "&workspace=" + URLEncoder.encode(workspace, StandardCharsets.UTF_8));
+        return connection.name() + (databricks ? "" : "/") + path(run.experiment(), "/runs/" + run.id() + "?");
+    }
+
+    /**
+     * A page of an experiment, without the server: browsers may know that by another name than workers do.
+     *
+     * @param page ends where a parameter may follow
+     */
+    private String path(String experiment, String page) {
+        String workspace = connection.workspace();
+        return (databricks ? "/ml" : "#") + "/experiments/" + experiment + page + "workflowType=machine_learning"
+                + (workspace.isEmpty() ? "" : "&workspace=" + encode(workspace));
+    }
+
+    private static String encode(String parameter) {
+        return URLEncoder.encode(parameter, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Says that a run goes on, where the server has it as ended. */
     void reopenRun(Run run) {
-        if (!run.status().equals(RUNNING)) {
-            connection.post("runs/update", json().put("run_id", run.id()).put("status", RUNNING));
+        if (run.status() != RunStatus.RUNNING) {
+            client.post("runs/update", json().put("run_id", run.id()).put("status", RunStatus.RUNNING.name()));
         }
     }
 
     void endRun(String run, Status status, long endMillis) {
-        ObjectNode request = json().put("run_id", run);
-        connection.post("runs/update", request.put("status", status.name()).put("end_time", endMillis));
+        client.setTerminated(run, RunStatus.valueOf(status.name()), endMillis);
     }
 
     private static ObjectNode json() {
         return JsonNodeFactory.instance.objectNode();
-    }
-
-    private static ObjectNode pair(String key, String value) {
-        return json().put("key", key(key)).put("value", value);
-    }
-
-    /** @param cut makes a value as short as it has to be */
-    private static List<ObjectNode> pairs(Map<String, String> all, UnaryOperator<String> cut) {
-        return all.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .map(entry -> pair(entry.getKey(), cut.apply(entry.getValue())))
-                .toList();
     }
 
     /** A key of letters, digits, underscore, dash, dot, space and slash, at most 250 characters. */

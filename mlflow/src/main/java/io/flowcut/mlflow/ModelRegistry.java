@@ -4,10 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.HashMap;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Registered models, their versions, and the alias of the best one. */
 final class ModelRegistry {
@@ -21,10 +25,67 @@ final class ModelRegistry {
     private static final String VALUE_TAG = "flowcut.value";
     private static final String JUDGED_ON_TAG = "flowcut.judgedOn";
 
-    private final ServerConnection server;
+    private static final Pattern MODEL_URI =
+            Pattern.compile(ModelVersion.SCHEME + "(?<name>[^/]+)(?:@(?<alias>[^/@]+)|/(?<version>[0-9]{1,9}))");
+    private static final Pattern RUN_URI = Pattern.compile("runs:/(?<run>[^/]+)(?<path>.*)");
 
-    ModelRegistry(ServerConnection server) {
-        this.server = server;
+    private static final Logger log = LoggerFactory.getLogger(ModelRegistry.class);
+
+    private final RoutedClient client;
+
+    ModelRegistry(RoutedClient client) {
+        this.client = client;
+    }
+
+    /** The version that {@code models:/NAME@ALIAS} or {@code models:/NAME/VERSION} names now. */
+    ModelVersion find(String uri) {
+        Matcher named = MODEL_URI.matcher(uri);
+        if (!named.matches()) {
+            throw new TrackingException("not allowed; allowed: models:/NAME@ALIAS, models:/NAME/VERSION");
+        }
+        String name = named.group("name");
+        String number = named.group("alias") == null
+                ? named.group("version")
+                : aliased(name, named.group("alias")).path("version").asText();
+        var version = client.getModelVersion(name, number);
+        String files = client.getModelVersionDownloadUri(name, number);
+        Matcher inRun = RUN_URI.matcher(files);
+        if (inRun.matches()) {
+            files = run(inRun.group("run")).at("/info/artifact_uri").asText() + inRun.group("path");
+        }
+        return new ModelVersion(
+                name, version.getVersion(), files, version.getCreationTimestamp(), training(version.getRunId()));
+    }
+
+    private JsonNode aliased(String name, String alias) {
+        return client.get("registered-models/alias", Map.of("name", name, "alias", alias))
+                .path("model_version");
+    }
+
+    private JsonNode run(String id) {
+        return client.get("runs/get", Map.of("run_id", id)).path("run");
+    }
+
+    private Optional<LinkedRun> training(String id) {
+        if (id.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            JsonNode run = run(id);
+            String experiment = client.get(
+                            "experiments/get",
+                            Map.of(
+                                    "experiment_id",
+                                    run.at("/info/experiment_id").asText()))
+                    .at("/experiment/name")
+                    .asText();
+            return Optional.ofNullable(MlflowServer.tags(run.path("data")).get(MlflowServer.RUN_KEY_TAG))
+                    .map(key -> new LinkedRun(run.at("/info/run_name").asText(), experiment, key));
+        } catch (RefusedException e) {
+            // A model outlives its run, and may be shared with people who cannot read the run.
+            log.info("the run of the model is not linked: {}", e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /**
@@ -39,7 +100,7 @@ final class ModelRegistry {
         if (champion(model.name()).map(present -> beats(model, present)).orElse(true)) {
             ObjectNode request = JsonNodeFactory.instance.objectNode();
             request.put("name", model.name()).put("alias", CHAMPION).put("version", version);
-            server.post("registered-models/alias", request);
+            client.post("registered-models/alias", request);
         }
         return version;
     }
@@ -48,7 +109,7 @@ final class ModelRegistry {
         try {
             ObjectNode request = JsonNodeFactory.instance.objectNode().put("name", name);
             request.put("description", "Video instance segmentation models, trained by FlowCut");
-            server.post("registered-models/create", request);
+            client.post("registered-models/create", request);
         } catch (RefusedException e) {
             if (!e.code().equals("RESOURCE_ALREADY_EXISTS")) {
                 throw e;
@@ -57,13 +118,10 @@ final class ModelRegistry {
     }
 
     private Optional<String> versionOf(String run, String name) {
-        JsonNode found = server.get("model-versions/search", Map.of("filter", "run_id='" + run + "'"));
-        for (JsonNode version : found.path("model_versions")) {
-            if (version.path("name").asText().equals(name)) {
-                return Optional.of(version.path("version").asText());
-            }
-        }
-        return Optional.empty();
+        return client.searchModelVersions("run_id='" + run + "'").getItems().stream()
+                .filter(version -> version.getName().equals(name))
+                .map(version -> version.getVersion())
+                .findFirst();
     }
 
     private String createVersion(String run, String source, TrackingEvent.ModelRegistered model) {
@@ -77,7 +135,7 @@ final class ModelRegistry {
         add(tags, FIGURE_TAG, model.figure());
         add(tags, JUDGED_ON_TAG, model.judgedOn());
         model.value().ifPresent(value -> add(tags, VALUE_TAG, Double.toString(value)));
-        return server.post("model-versions/create", request)
+        return client.post("model-versions/create", request)
                 .at("/model_version/version")
                 .asText();
     }
@@ -88,20 +146,14 @@ final class ModelRegistry {
 
     /** Tags of the version that has the alias. */
     private Optional<Map<String, String>> champion(String name) {
-        JsonNode answer;
         try {
-            answer = server.get("registered-models/alias", Map.of("name", name, "alias", CHAMPION));
+            return Optional.of(MlflowServer.tags(aliased(name, CHAMPION)));
         } catch (RefusedException e) {
             if (NO_ALIAS.contains(e.code())) {
                 return Optional.empty();
             }
             throw e;
         }
-        Map<String, String> tags = new HashMap<>();
-        for (JsonNode tag : answer.at("/model_version/tags")) {
-            tags.put(tag.path("key").asText(), tag.path("value").asText());
-        }
-        return Optional.of(tags);
     }
 
     /** Figures on other data say nothing of which model is better. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
+import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -86,6 +87,15 @@ public final class Outbox {
     /** All events of a run, in order. */
     public synchronized List<Entry> all(String runKey) {
         return entries(runKey, 0);
+    }
+
+    /** The first event of a run. */
+    public RunStarted started(String runKey) {
+        List<Entry> all = all(runKey);
+        if (all.isEmpty() || !(all.get(0).event() instanceof RunStarted started)) {
+            throw new TrackingException("outbox run " + runKey + " does not begin with its start");
+        }
+        return started;
     }
 
     /** Records that the server has everything up to {@code end}. */

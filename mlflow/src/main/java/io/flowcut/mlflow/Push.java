@@ -6,6 +6,7 @@ import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class Push {
     Pushed run() {
         for (String runKey : outbox.runs()) {
             try {
-                push(runKey, outbox.pending(runKey));
+                push(runKey);
             } catch (ServerAwayException e) {
                 note(e.getMessage());
                 break;
@@ -63,16 +64,18 @@ final class Push {
         troubles.add(String.valueOf(trouble));
     }
 
-    private void push(String runKey, List<Outbox.Entry> waiting) {
-        if (waiting.isEmpty()) {
+    private void push(String runKey) {
+        if (outbox.pending(runKey).isEmpty()) {
             return;
         }
-        MlflowServer.Run run = ensureRun(runKey);
+        RunStarted started = outbox.started(runKey);
+        MlflowServer.Run run = ensureRun(runKey, started);
         pages.put(runKey, server.page(run));
         List<TrackingEvent> putBack = new ArrayList<>();
-        for (Outbox.Entry entry : waiting) {
+        for (Outbox.Entry entry : outbox.pending(runKey)) {
             alive.run();
-            if (putBack.stream().anyMatch(earlier -> waitsFor(entry.event(), earlier)) || !sent(run, entry.event())) {
+            if (putBack.stream().anyMatch(earlier -> waitsFor(entry.event(), earlier))
+                    || !sent(run, started, entry.event())) {
                 putBack.add(entry.event());
                 outbox.putBack(runKey, entry);
             } else {
@@ -83,24 +86,22 @@ final class Push {
     }
 
     /** The run on the server; it is made where it is not there yet, and goes on there where it has no end here. */
-    private MlflowServer.Run ensureRun(String runKey) {
-        RunStarted started = started(runKey);
-        Optional<String> parent = started.parent()
-                .map(key ->
-                        server.ensureRun(key, started(key), Optional.empty()).id());
-        MlflowServer.Run run = server.ensureRun(runKey, started, parent);
+    private MlflowServer.Run ensureRun(String runKey, RunStarted started) {
+        Optional<String> parent =
+                started.parent().map(key -> ensureRun(key, outbox.started(key)).id());
+        MlflowServer.Run run = server.ensureRun(runKey, started);
+        if (run.created()) {
+            // What was sent before went to another server, or to a run that has been deleted since.
+            outbox.markSent(runKey, 0);
+        }
+        // Only with its start, so that an event which comes later leaves the name that a person gave the run meanwhile.
+        if (outbox.pending(runKey).stream().anyMatch(entry -> entry.event() instanceof RunStarted)) {
+            server.describe(run, started, parent);
+        }
         if (outbox.all(runKey).stream().noneMatch(entry -> entry.event() instanceof RunEnded)) {
             server.reopenRun(run);
         }
         return run;
-    }
-
-    private RunStarted started(String runKey) {
-        List<Outbox.Entry> all = outbox.all(runKey);
-        if (all.isEmpty() || !(all.get(0).event() instanceof RunStarted started)) {
-            throw new TrackingException("outbox run " + runKey + " does not begin with its start");
-        }
-        return started;
     }
 
     /** Whether an event is of use only after one that was put back: a model after its files, and else its own kind. */
@@ -113,12 +114,12 @@ final class Push {
     }
 
     /** Returns whether the server has the event now. */
-    private boolean sent(MlflowServer.Run run, TrackingEvent event) {
+    private boolean sent(MlflowServer.Run run, RunStarted started, TrackingEvent event) {
         if (event instanceof ArtifactLogged artifact) {
             return uploaded(run, artifact);
         }
         try {
-            send(run, event);
+            send(run, started, event);
             return true;
         } catch (ServerAwayException e) {
             throw e;
@@ -152,7 +153,7 @@ final class Push {
         return false;
     }
 
-    private void send(MlflowServer.Run run, TrackingEvent event) {
+    private void send(MlflowServer.Run run, RunStarted started, TrackingEvent event) {
         if (event instanceof MetricsLogged metrics) {
             server.logMetrics(run.id(), metrics.points());
         } else if (event instanceof TagsSet set) {
@@ -161,6 +162,8 @@ final class Push {
             server.logDataset(run.id(), dataset);
         } else if (event instanceof ModelRegistered model) {
             server.registerModel(run, model);
+        } else if (event instanceof RunsLinked linked) {
+            server.link(run, started, linked);
         } else if (event instanceof RunEnded ended) {
             server.endRun(run.id(), ended.status(), ended.endMillis());
         }

@@ -9,4 +9,9 @@ final class ServerAwayException extends TrackingException {
     ServerAwayException(String message, Throwable cause) {
         super(message, cause);
     }
+
+    @Override
+    public boolean isTemporary() {
+        return true;
+    }
 }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +23,18 @@ import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+import org.mlflow.tracking.creds.BasicMlflowHostCreds;
 
 /**
- * HTTP with a tracking server. Credentials, certificates, the workspace and the patience come from the variables that
- * MLflow's clients read. Time-outs count silence, not length.
+ * Our own HTTP with a tracking server, for what MLflow's Java client cannot do: files, certificates, workspaces and proxies.
+ * Its settings are the variables that MLflow's clients read. Timeouts count silence, not length.
  */
-final class ServerConnection implements AutoCloseable {
+final class ServerConnection implements Transport, AutoCloseable {
+    private static final JsonMapper MAPPER = new JsonMapper();
     private static final MediaType JSON = MediaType.get("application/json");
+
+    static final String TIMEOUT_VARIABLE = "MLFLOW_HTTP_REQUEST_TIMEOUT";
 
     /** How long a server may be silent, in seconds, where MLFLOW_HTTP_REQUEST_TIMEOUT says nothing else. */
     private static final String SILENCE = "30";
@@ -43,9 +50,10 @@ final class ServerConnection implements AutoCloseable {
     /** Answers of what stands before a server that is away. */
     private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 503, 504);
 
-    private final JsonMapper mapper = new JsonMapper();
+    private final BasicMlflowHostCreds credentials;
     private final HttpUrl url;
-    private final Map<String, String> environment;
+    private final String workspace;
+    private final boolean plain;
     private final Duration silence;
 
     /** For places that the server names: they get no credentials, and need a certificate that Java trusts. */
@@ -55,37 +63,55 @@ final class ServerConnection implements AutoCloseable {
 
     /** @throws TrackingException when the URI is not one of a server, or a variable has a value that is not allowed */
     ServerConnection(String uri, Map<String, String> environment) {
-        HttpUrl parsed = HttpUrl.parse(uri);
-        if (parsed == null) {
-            throw new TrackingException("MLFLOW_TRACKING_URI: " + uri.replaceFirst("//[^/]*@", "//")
-                    + " is not allowed; allowed: http(s)://HOST");
-        }
-        url = parsed;
-        this.environment = environment;
-        silence = silence(environment.getOrDefault("MLFLOW_HTTP_REQUEST_TIMEOUT", SILENCE));
-        elsewhere = new OkHttpClient.Builder()
+        credentials = HostCredentials.of(uri, environment);
+        url = HttpUrl.get(credentials.getHost());
+        workspace = environment.getOrDefault("MLFLOW_WORKSPACE", "").strip();
+        silence = silence(environment.getOrDefault(TIMEOUT_VARIABLE, SILENCE));
+        OkHttpClient.Builder builder = new OkHttpClient.Builder()
                 // Some servers drop the body of a request that offers to go on in HTTP/2.
                 .protocols(List.of(Protocol.HTTP_1_1))
                 .connectTimeout(silence)
                 .writeTimeout(silence)
-                .readTimeout(silence)
-                .build();
+                .readTimeout(silence);
+        Proxies proxies = new Proxies(environment);
+        proxies.apply(builder);
+        elsewhere = builder.build();
         OkHttpClient.Builder known = elsewhere.newBuilder();
-        new Certificates(environment).apply(known);
+        boolean certificates = new Certificates(environment).apply(known, credentials.shouldIgnoreTlsVerification());
         http = known.build();
+        plain = proxies.isDirect(url) && !certificates && workspace.isEmpty();
     }
 
     private static Duration silence(String seconds) {
         if (!seconds.matches("[1-9][0-9]{0,5}")) {
             throw new TrackingException(
-                    "MLFLOW_HTTP_REQUEST_TIMEOUT: " + seconds + " is not allowed; allowed: whole seconds from 1");
+                    TIMEOUT_VARIABLE + ": " + seconds + " is not allowed; allowed: whole seconds from 1");
         }
         return Duration.ofSeconds(Long.parseLong(seconds));
     }
 
     /** The server's address for people: without credentials, and without a slash at its end. */
     String name() {
-        return url.newBuilder().username("").password("").build().toString().replaceFirst("/+$", "");
+        return credentials.getHost();
+    }
+
+    BasicMlflowHostCreds credentials() {
+        return credentials;
+    }
+
+    /** How long the server may be silent. */
+    Duration silence() {
+        return silence;
+    }
+
+    /** Empty when none is named. */
+    String workspace() {
+        return workspace;
+    }
+
+    /** Whether the address and the credentials are all that it takes to reach the server. */
+    boolean isPlain() {
+        return plain;
     }
 
     /**
@@ -101,57 +127,73 @@ final class ServerConnection implements AutoCloseable {
         return base.newBuilder();
     }
 
-    private HttpUrl.Builder api(String path) {
-        return address("").addPathSegments("api/2.0/mlflow/" + path);
-    }
-
-    JsonNode get(String path, Map<String, String> parameters) {
-        HttpUrl.Builder target = api(path);
-        parameters.forEach(target::addQueryParameter);
-        return json(path, request(target.build()).build());
-    }
-
-    JsonNode post(String path, ObjectNode content) {
-        return post(path, api(path).build(), content);
+    @Override
+    public String send(String path, @Nullable String json) {
+        return call(Transport.name(path), HttpUrl.get(name() + "/api/2.0/mlflow/" + path), json);
     }
 
     /** @param what names the request in messages */
+    JsonNode get(String what, HttpUrl target) {
+        return parse(call(what, target, null));
+    }
+
     JsonNode post(String what, HttpUrl target, ObjectNode content) {
-        return json(
-                what,
-                request(target)
-                        .post(RequestBody.create(content.toString(), JSON))
-                        .build());
+        return parse(call(what, target, content.toString()));
     }
 
     private Request.Builder request(HttpUrl target) {
         Request.Builder request = new Request.Builder().url(target);
-        String token = environment.getOrDefault("MLFLOW_TRACKING_TOKEN", "");
-        String user = environment.getOrDefault("MLFLOW_TRACKING_USERNAME", url.username());
-        if (!token.isEmpty()) {
-            request.header("Authorization", "Bearer " + token);
-        } else if (!user.isEmpty()) {
-            String password = environment.getOrDefault("MLFLOW_TRACKING_PASSWORD", url.password());
-            request.header("Authorization", Credentials.basic(user, password, StandardCharsets.UTF_8));
+        if (credentials.getToken() != null) {
+            request.header("Authorization", "Bearer " + credentials.getToken());
+        } else if (credentials.getUsername() != null) {
+            request.header(
+                    "Authorization",
+                    Credentials.basic(credentials.getUsername(), credentials.getPassword(), StandardCharsets.UTF_8));
         }
-        String workspace = environment.getOrDefault("MLFLOW_WORKSPACE", "").strip();
         if (!workspace.isEmpty()) {
             request.header("X-MLFLOW-WORKSPACE", workspace);
         }
         return request;
     }
 
-    private JsonNode json(String what, Request request) {
-        try (Response response = send(http, request)) {
-            if (GATEWAY_ERRORS.contains(response.code())) {
-                throw new ServerAwayException(name() + ": status " + response.code());
+    private String call(String what, HttpUrl target, @Nullable String json) {
+        Request.Builder request =
+                json == null ? request(target) : request(target).post(RequestBody.create(json, JSON));
+        try (Response response = execute(http, request.build())) {
+            String answer = response.body().string();
+            if (!response.isSuccessful()) {
+                throw failure(what, response.code(), answer);
             }
-            checkAccepted(what, response);
-            return mapper.readTree(response.body().string());
-        } catch (JsonProcessingException e) {
-            throw new TrackingException(name() + ": its answer to " + what + " is no JSON", e);
+            if (!isJsonObject(answer)) {
+                throw new TrackingException(name() + ": its answer to " + what + " is no JSON");
+            }
+            return answer;
         } catch (IOException e) {
             throw new ServerAwayException(name() + ": " + reason(e), e);
+        }
+    }
+
+    /** A missing node where the answer is no JSON, as that of a gateway or a proxy. */
+    static JsonNode parse(String answer) {
+        try {
+            return MAPPER.readTree(answer);
+        } catch (JsonProcessingException e) {
+            return MAPPER.missingNode();
+        }
+    }
+
+    static boolean isJsonObject(String answer) {
+        return parse(answer).isObject();
+    }
+
+    /** Fetches a file from the server. */
+    void download(String what, HttpUrl source, Path file) {
+        try (Response response = execute(http, request(source).build())) {
+            checkAccepted(what, response);
+            Files.createDirectories(file.getParent());
+            Files.copy(response.body().byteStream(), file);
+        } catch (IOException e) {
+            throw new ServerAwayException(name() + ": cannot download " + what + ": " + reason(e), e);
         }
     }
 
@@ -171,7 +213,7 @@ final class ServerConnection implements AutoCloseable {
     }
 
     private String put(OkHttpClient client, String what, Request.Builder request, FileContent content) {
-        try (Response response = send(client, request.put(content).build())) {
+        try (Response response = execute(client, request.put(content).build())) {
             checkAccepted(what, response);
             return response.header("ETag", "");
         } catch (IOException e) {
@@ -180,8 +222,8 @@ final class ServerConnection implements AutoCloseable {
     }
 
     /** Sends a request, again and again while the server has too many. */
-    private static Response send(OkHttpClient client, Request request) throws IOException {
-        Response response = sendOnce(client, request);
+    private static Response execute(OkHttpClient client, Request request) throws IOException {
+        Response response = executeOnce(client, request);
         for (int pause : PAUSES) {
             if (response.code() != TOO_MANY_REQUESTS) {
                 break;
@@ -193,12 +235,12 @@ final class ServerConnection implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted");
             }
-            response = sendOnce(client, request);
+            response = executeOnce(client, request);
         }
         return response;
     }
 
-    private static Response sendOnce(OkHttpClient client, Request request) throws IOException {
+    private static Response executeOnce(OkHttpClient client, Request request) throws IOException {
         Call call = client.newCall(request);
         boolean answered = false;
         try {
@@ -214,26 +256,40 @@ final class ServerConnection implements AutoCloseable {
     }
 
     private void checkAccepted(String what, Response response) throws IOException {
-        if (response.isSuccessful()) {
-            return;
+        if (!response.isSuccessful()) {
+            throw refused(what, response.code(), response.body().string());
         }
-        String text = response.body().string();
-        String code = "";
-        try {
-            JsonNode error = mapper.readTree(text);
-            code = error.path("error_code").asText();
-            text = error.path("message").asText();
-        } catch (JsonProcessingException e) {
-            // An answer of something between: the status says enough.
-            text = "";
-        }
-        String message = text.lines().findFirst().map(line -> ": " + line).orElse("");
-        throw new RefusedException(name() + ": refused " + what + " with status " + response.code() + message, code);
     }
 
-    private String reason(IOException e) {
+    /** What an error status in answer to a call means. */
+    TrackingException failure(String what, int status, String answer) {
+        return GATEWAY_ERRORS.contains(status)
+                ? new ServerAwayException(name() + ": status " + status)
+                : refused(what, status, answer);
+    }
+
+    private RefusedException refused(String what, int status, String answer) {
+        JsonNode error = parse(answer);
+        String message = error.path("message")
+                .asText()
+                .lines()
+                .findFirst()
+                .map(line -> ": " + line)
+                .orElse("");
+        return new RefusedException(
+                name() + ": refused " + what + " with status " + status + message,
+                status,
+                error.path("error_code").asText());
+    }
+
+    String silent() {
+        return "silent for " + silence.toSeconds() + " s or more";
+    }
+
+    /** Why a request got no answer, in one line. */
+    String reason(Throwable e) {
         if (e instanceof InterruptedIOException && !Thread.currentThread().isInterrupted()) {
-            return "silent for " + silence.toSeconds() + " s or more";
+            return silent();
         }
         return String.valueOf(e.getMessage())
                 .lines()

@@ -1,6 +1,11 @@
 package io.flowcut.mlflow;
 
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.mlflow.tracking.MlflowClientException;
 
 /**
  * The one way to MLflow: whoever has something to tell appends it to an outbox, and pushes that to the server that the
@@ -9,6 +14,9 @@ import java.util.Map;
 public final class Tracking {
     /** Variable with the address of the tracking server. */
     public static final String URI_VARIABLE = "MLFLOW_TRACKING_URI";
+
+    /** How long a check before a job waits for the server. */
+    private static final String CHECK_SECONDS = "5";
 
     private final Map<String, String> environment;
     private final ArtifactUploader uploader;
@@ -39,9 +47,39 @@ public final class Tracking {
      * @throws TrackingException when it does not answer, or refuses
      */
     public String probe() {
-        try (MlflowServer server =
-                new MlflowServer(environment.getOrDefault(URI_VARIABLE, ""), environment, uploader)) {
-            return server.probe(experiment());
+        return ask(environment, server -> server.probe(experiment()));
+    }
+
+    /**
+     * Why the server's runs cannot have artifacts, with the remedy. The experiment is made where it does not exist, since only
+     * then the server says where its artifacts lie.
+     *
+     * @throws TrackingException when the server refuses, or does not answer within a few seconds
+     */
+    public Optional<String> artifactTrouble() {
+        Map<String, String> impatient = new HashMap<>(environment);
+        impatient.put(ServerConnection.TIMEOUT_VARIABLE, CHECK_SECONDS);
+        return ask(impatient, server -> server.artifactTrouble(experiment()));
+    }
+
+    /**
+     * The version that a URI names now.
+     *
+     * @param uri {@code models:/NAME@ALIAS} or {@code models:/NAME/VERSION}
+     * @throws TrackingException when there is none, or the server does not answer
+     */
+    public ModelVersion findModel(String uri) {
+        return ask(environment, server -> server.findModel(uri));
+    }
+
+    /**
+     * Downloads all files of a version into an empty folder.
+     *
+     * @throws TrackingException when they do not lie behind the server, or it does not give them
+     */
+    public void download(ModelVersion model, Path folder) {
+        try (MlflowServer server = connect(environment)) {
+            server.download(model, folder);
         }
     }
 
@@ -52,12 +90,23 @@ public final class Tracking {
      * @throws TrackingException when no server is named, or a variable has a value that is not allowed
      */
     public Pushed push(Outbox outbox, Runnable alive) {
-        String uri = environment.get(URI_VARIABLE);
+        return ask(environment, server -> new Push(outbox, server, alive).run());
+    }
+
+    private <T> T ask(Map<String, String> variables, Function<MlflowServer, T> question) {
+        try (MlflowServer server = connect(variables)) {
+            return question.apply(server);
+        } catch (MlflowClientException e) {
+            // Transports throw our own exceptions; this one comes from reading an answer.
+            throw new TrackingException(URI_VARIABLE + ": names a server whose answers are not those of MLflow", e);
+        }
+    }
+
+    private MlflowServer connect(Map<String, String> variables) {
+        String uri = variables.get(URI_VARIABLE);
         if (uri == null) {
             throw new TrackingException(URI_VARIABLE + " is not set; it names the tracking server");
         }
-        try (MlflowServer server = new MlflowServer(uri, environment, uploader)) {
-            return new Push(outbox, server, alive).run();
-        }
+        return new MlflowServer(uri, variables, uploader);
     }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = TrackingEvent.ArtifactLogged.class, name = "artifact"),
     @JsonSubTypes.Type(value = TrackingEvent.DatasetLogged.class, name = "dataset"),
     @JsonSubTypes.Type(value = TrackingEvent.ModelRegistered.class, name = "model"),
+    @JsonSubTypes.Type(value = TrackingEvent.RunsLinked.class, name = "links"),
     @JsonSubTypes.Type(value = TrackingEvent.RunEnded.class, name = "ended")
 })
 public sealed interface TrackingEvent {
@@ -115,6 +116,26 @@ public sealed interface TrackingEvent {
             implements TrackingEvent {
         public ModelRegistered {
             tags = Map.copyOf(tags);
+        }
+    }
+
+    /**
+     * Another run, which need not be on the server yet.
+     *
+     * @param name what the link to it says
+     * @param experiment name of its experiment
+     * @param key its key in the outbox that it was written to
+     */
+    record LinkedRun(String name, String experiment, String key) {}
+
+    /**
+     * The runs that made what this run started from. Its description links to them, and a tag has their ids.
+     *
+     * @param role what they made, one word such as {@code labels}
+     */
+    record RunsLinked(String role, List<LinkedRun> runs) implements TrackingEvent {
+        public RunsLinked {
+            runs = List.copyOf(runs);
         }
     }
 

@@ -9,4 +9,9 @@ public class TrackingException extends RuntimeException {
     public TrackingException(String message, Throwable cause) {
         super(message, cause);
     }
+
+    /** Whether the server gave no answer, so that another attempt may succeed. */
+    public boolean isTemporary() {
+        return false;
+    }
 }

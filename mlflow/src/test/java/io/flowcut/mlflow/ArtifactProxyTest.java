@@ -128,6 +128,20 @@ class ArtifactProxyTest {
     }
 
     @Test
+    void aListedNameThatLeadsOutOfTheFolderIsNotDownloaded() {
+        server.on(
+                "mlflow-artifacts/artifacts",
+                exchange -> FakeMlflow.answer(exchange, 200, "{\"files\":[{\"path\":\"../a\"}]}"));
+        try (ServerConnection connection = new ServerConnection(server.uri(), environment)) {
+            assertThatThrownBy(
+                            () -> new ArtifactProxy(connection, environment).download(FOLDER, folder.resolve("model")))
+                    .isInstanceOf(TrackingException.class)
+                    .hasMessageContaining("name is not allowed");
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
     void theHostThatAPlaceNamesGetsTheFile() throws Exception {
         environment.put("MLFLOW_ENABLE_PROXY_MULTIPART_UPLOAD", "false");
         upload(server.uri() + "/tracking/", "mlflow-artifacts://" + store.host() + "/1/r/artifacts", "a b/c#?.txt");

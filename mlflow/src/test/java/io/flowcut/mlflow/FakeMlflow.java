@@ -49,7 +49,11 @@ final class FakeMlflow implements AutoCloseable {
 
     /** Host and port. */
     String host() {
-        return "localhost:" + server.getAddress().getPort();
+        return "localhost:" + port();
+    }
+
+    int port() {
+        return server.getAddress().getPort();
     }
 
     String uri() {

@@ -1,14 +1,17 @@
 package io.flowcut.mlflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import java.nio.file.Files;
@@ -158,8 +161,8 @@ class MlflowServerTest {
             List<String> judgedOn = List.of("a", "a", "a", "a", "b");
             List<String> champions = List.of("1", "1", "1", "4", "4");
             for (int i = 0; i < figures.size(); i++) {
-                MlflowServer.Run run = server.ensureRun(
-                        "model-" + i, new RunStarted("models", "r" + i, 1, Map.of(), Map.of()), Optional.empty());
+                MlflowServer.Run run =
+                        server.ensureRun("model-" + i, new RunStarted("models", "r" + i, 1, Map.of(), Map.of()));
                 server.logArtifact(run, file, "model/MLmodel", () -> {});
                 // Twice, as after a kill.
                 server.registerModel(run, model(figures.get(i), judgedOn.get(i)));
@@ -203,6 +206,104 @@ class MlflowServerTest {
         assertThat(push(outbox, uploader).trouble()).isEmpty();
         String run = mlflow.runs("own").at("/0/info/run_id").asText();
         assertThat(written).containsOnly(Map.entry("s3://bucket/mlflow/" + run + "/artifacts/model/a.json", file));
+    }
+
+    @Test
+    void anArtifactRootThatCannotBeWrittenIsKnownBeforeAnyRun() throws Exception {
+        mlflow.post(
+                "/api/2.0/mlflow/experiments/create", "{\"name\":\"google\",\"artifact_location\":\"gs://bucket/x\"}");
+        assertThat(tracking("google").artifactTrouble().orElseThrow())
+                .contains("gs://bucket/x", "MLFLOW_EXPERIMENT_NAME", "--serve-artifacts");
+        assertThat(tracking("not made yet").artifactTrouble()).isEmpty();
+    }
+
+    private static Tracking tracking(String experiment) {
+        return new Tracking(
+                Map.of(Tracking.URI_VARIABLE, mlflow.uri(), "MLFLOW_EXPERIMENT_NAME", experiment),
+                ArtifactUploader.none());
+    }
+
+    @Test
+    void aVersionIsFoundByAliasOrNumberAndDownloadedWhole() throws Exception {
+        Outbox outbox = new Outbox(folder.resolve("outbox"));
+        outbox.append("train-1", new RunStarted("registry", "train", 1, Map.of(), Map.of()));
+        for (String path : List.of("model/MLmodel", "model/data/a b.onnx", "config.json")) {
+            Path file = Files.writeString(Files.createTempFile(folder, "", ""), path);
+            outbox.append("train-1", new ArtifactLogged(file.toString(), path));
+        }
+        outbox.append(
+                "train-1",
+                new TrackingEvent.ModelRegistered("my model", "model", "", "AP", Optional.empty(), "", Map.of()));
+        assertThat(push(outbox).trouble()).isEmpty();
+        String run = mlflow.runs("registry").at("/0/info/run_id").asText();
+        // As a person registers it with MLflow's own client.
+        mlflow.post(
+                "/api/2.0/mlflow/model-versions/create",
+                "{\"name\":\"my model\",\"run_id\":\"%1$s\",\"source\":\"runs:/%1$s/model\"}".formatted(run));
+
+        Tracking tracking = tracking("any");
+        ModelVersion champion = tracking.findModel("models:/my model@champion");
+        assertThat(champion).isEqualTo(tracking.findModel("models:/my model/1"));
+        assertThat(champion.run()).contains(new LinkedRun("train", "registry", "train-1"));
+        assertThat(tracking.findModel("models:/my model/2").files()).isEqualTo(champion.files());
+        Path copy = folder.resolve("copy");
+        tracking.download(champion, copy);
+        assertThat(copy.toFile().list()).containsExactlyInAnyOrder("MLmodel", "data");
+        assertThat(copy.resolve("data/a b.onnx")).hasContent("model/data/a b.onnx");
+        for (String wrong :
+                List.of("models:/my model@nobody", "models:/my model/9", "models:/none/1", "models:/my model")) {
+            assertThatThrownBy(() -> tracking.findModel(wrong))
+                    .isInstanceOfSatisfying(
+                            TrackingException.class,
+                            e -> assertThat(e.isTemporary()).isFalse());
+        }
+    }
+
+    @Test
+    void aRunLinksToRunsThatAreThereAndToThoseThatComeLater() throws Exception {
+        Outbox outbox = new Outbox(folder.resolve("outbox"));
+        outbox.append("a-labels", new RunStarted("sources", "label", 1, Map.of(), Map.of()));
+        outbox.append(
+                "b-dataset", new RunStarted("linked", "assemble", 2, Map.of(), Map.of("mlflow.note.content", "Mine.")));
+        outbox.append(
+                "b-dataset",
+                new RunsLinked(
+                        "labels",
+                        List.of(
+                                new LinkedRun("label `](x)<b>", "sources", "a-labels"),
+                                new LinkedRun("late", "not made", "c-labels"))));
+        assertThat(push(outbox).trouble()).isEmpty();
+        JsonNode source = mlflow.runs("sources").at("/0/info");
+        Map<String, String> tags = MlflowServer.tags(mlflow.runs("linked").at("/0/data"));
+        assertThat(tags)
+                .containsEntry("flowcut.runs.labels", source.get("run_id").asText());
+        assertThat(tags.get("mlflow.note.content"))
+                .startsWith("Mine.")
+                .contains("(#/experiments/" + source.get("experiment_id").asText() + "/runs/"
+                        + source.get("run_id").asText())
+                .contains("searchFilter=", "c-labels")
+                .doesNotContain("](x)", "<b>");
+    }
+
+    @Test
+    void aLateEventKeepsTheNameThatAPersonGaveAndBringsBackADeletedRunWhole() throws Exception {
+        Outbox outbox = new Outbox(folder.resolve("outbox"));
+        outbox.append("late-1", new RunStarted("late", "r", 1, Map.of("a", "1"), Map.of("mlflow.runName", "ours")));
+        outbox.append("late-1", new RunEnded(Status.FINISHED, 2));
+        push(outbox);
+        String id = mlflow.runs("late").at("/0/info/run_id").asText();
+        mlflow.post("/api/2.0/mlflow/runs/update", "{\"run_id\":\"" + id + "\",\"run_name\":\"theirs\"}");
+        outbox.append("late-1", new MetricsLogged(List.of(new MetricPoint("J", 0.5, 3, 0))));
+        push(outbox);
+        assertThat(mlflow.runs("late").at("/0/info/run_name").asText()).isEqualTo("theirs");
+
+        mlflow.post("/api/2.0/mlflow/runs/delete", "{\"run_id\":\"" + id + "\"}");
+        outbox.append("late-1", new MetricsLogged(List.of(new MetricPoint("F", 0.5, 4, 0))));
+        push(outbox);
+        JsonNode run = mlflow.runs("late").get(0);
+        assertThat(run.at("/info/status").asText()).isEqualTo("FINISHED");
+        assertThat(run.at("/data/params")).hasSize(1);
+        assertThat(run.at("/data/metrics")).hasSize(2);
     }
 
     @Test

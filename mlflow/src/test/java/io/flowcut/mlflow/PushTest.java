@@ -104,6 +104,31 @@ class PushTest {
     }
 
     @Test
+    void callsAreMadeByMlflowsClientAndFilesByOurs() throws Exception {
+        append("a.txt");
+        assertThat(push().trouble()).isEmpty();
+        assertThat(server.requests)
+                .hasSizeGreaterThan(2)
+                .allSatisfy(request -> assertThat(
+                                request.headers().get("User-agent").get(0))
+                        .startsWith(request.method().equals("PUT") ? "okhttp" : "mlflow-java-client"));
+    }
+
+    @Test
+    void aRedirectThatMlflowsClientTakesForTheAnswerLosesNothing() throws Exception {
+        outbox.append(RUN, new TagsSet(Map.of("kept", "yes")));
+        try (FakeMlflow moved = new FakeMlflow()) {
+            server.on("", exchange -> {
+                server.read(exchange);
+                exchange.getResponseHeaders().set("Location", moved.uri() + exchange.getRequestURI());
+                FakeMlflow.answer(exchange, 308, "<html>moved</html>");
+            });
+            assertThat(push().trouble()).isEmpty();
+            assertThat(moved.requests("runs/log-batch").get(0).text()).contains("kept");
+        }
+    }
+
+    @Test
     void noRequestOffersAnotherProtocolThanHttp1() throws Exception {
         append("a.txt");
         assertThat(push().trouble()).isEmpty();

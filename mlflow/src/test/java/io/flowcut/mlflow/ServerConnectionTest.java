@@ -7,7 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -16,10 +23,14 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
+import okhttp3.Credentials;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,7 +131,7 @@ class ServerConnectionTest {
 
     private static void ask(FakeMlflow server, Map<String, String> environment) {
         try (ServerConnection connection = new ServerConnection("https://" + server.host(), environment)) {
-            connection.get("runs/get", Map.of("run_id", "r"));
+            new RoutedClient(connection).get("runs/get", Map.of("run_id", "r"));
         }
     }
 
@@ -156,11 +167,43 @@ class ServerConnectionTest {
     }
 
     @Test
+    void aProxyTunnelsToAServerWithTlsAndKeepsItsOwnCredentials() throws Exception {
+        try (FakeMlflow server = start("localhost", false);
+                ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            FutureTask<String> asked = new FutureTask<>(() -> tunnel(proxy, server.port()));
+            new Thread(asked).start();
+            String address = "http://ann:s3cr3t@localhost:" + proxy.getLocalPort();
+            ask(server, Map.of(SERVER_CERTIFICATE, file("localhost").toString(), "HTTPS_PROXY", address));
+            assertThat(asked.get(10, TimeUnit.SECONDS))
+                    .startsWith("CONNECT " + server.host())
+                    .contains("Proxy-Authorization: " + Credentials.basic("ann", "s3cr3t"));
+            assertThat(server.requests.get(0).headers()).doesNotContainKey("Proxy-authorization");
+        }
+    }
+
+    /** Serves one tunnel to a port of this machine, and returns the request for it. */
+    private static String tunnel(ServerSocket proxy, int port) throws IOException {
+        try (Socket client = proxy.accept();
+                Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            BufferedReader in = new BufferedReader(new InputStreamReader(client.getInputStream()));
+            String request = in.lines().takeWhile(line -> !line.isEmpty()).collect(Collectors.joining("\n"));
+            client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes());
+            new Thread(new FutureTask<>(() -> server.getInputStream().transferTo(client.getOutputStream()))).start();
+            try {
+                client.getInputStream().transferTo(server.getOutputStream());
+            } catch (SocketException e) {
+                // A client that closes before it has read the end of TLS resets the connection.
+            }
+            return request;
+        }
+    }
+
+    @Test
     void theWorkspaceGoesWithEveryRequest() throws Exception {
         try (FakeMlflow server = new FakeMlflow();
                 ServerConnection connection =
                         new ServerConnection(server.uri(), Map.of("MLFLOW_WORKSPACE", "team-a"))) {
-            connection.get("runs/get", Map.of("run_id", "r"));
+            new RoutedClient(connection).get("runs/get", Map.of("run_id", "r"));
             connection.put(
                     "a file",
                     connection.address("").addPathSegment("x").build(),
@@ -177,7 +220,7 @@ class ServerConnectionTest {
         try (FakeMlflow server = new FakeMlflow();
                 ServerConnection connection =
                         new ServerConnection("http://ann:s3cr3t@" + server.host() + "/", Map.of())) {
-            connection.get("runs/get", Map.of("run_id", "r"));
+            new RoutedClient(connection).get("runs/get", Map.of("run_id", "r"));
             assertThat(server.requests.get(0).headers().get("Authorization"))
                     .containsExactly("Basic " + Base64.getEncoder().encodeToString("ann:s3cr3t".getBytes()));
             assertThat(connection.name()).isEqualTo(server.uri());

@@ -27,6 +27,10 @@ final class Logging {
     /** Property of the logger context that says to write JSON. */
     private static final String JSON = "flowcut.json";
 
+    /** The HTTP library inside MLflow's client. A level lasts only as long as somebody holds its logger. */
+    private static final java.util.logging.Logger MLFLOW_HTTP =
+            java.util.logging.Logger.getLogger("org.mlflow_project");
+
     private Logging() {}
 
     /** Sets up the console; the first thing that the program does. */
@@ -50,6 +54,10 @@ final class Logging {
         context.getLogger("ai.djl.onnxruntime.engine.OrtEngine").setLevel(debug ? Level.INFO : Level.ERROR);
         // gRPC logs through java.util.logging, whose console handler would write around all this.
         java.util.logging.Logger.getLogger("io.grpc").setLevel(java.util.logging.Level.SEVERE);
+        MLFLOW_HTTP.setLevel(java.util.logging.Level.OFF);
+        // MLflow's client calls every error status a rate limit, also the expected ones; its failures reach us as
+        // exceptions.
+        context.getLogger("org.mlflow").setLevel(Level.ERROR);
     }
 
     /**
