@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * objects/ab/abcdef...   one file an object, named by the SHA-256 of its content
  * keys/12/1234...        what a step's key produced: media type, SHA-256 and size, as JSON
  * manifests/             what runs refer to, for the garbage collection
+ * models/                versions from MLflow's registry, a folder each, which the garbage collection leaves alone
  * tmp/                   long objects that are being written
  * </pre>
  *
@@ -57,6 +58,11 @@ public class ArtifactStore implements RecordStore {
 
     Location folder(String name) {
         return root.resolve(name);
+    }
+
+    /** Where the files of a model from MLflow's registry lie. */
+    public Location model(String key) {
+        return folder("models").resolve(requireKey(key));
     }
 
     /** Stores bytes; storing the same bytes twice is harmless. */

@@ -5,9 +5,10 @@ import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
- * Writes MLflow's artifacts to S3, which is reached as MLflow's own clients reach it: credentials by the AWS SDK's default
+ * Writes and reads MLflow's artifacts in S3, which is reached as MLflow's own clients reach it: credentials by the AWS SDK's default
  * chain, and a service that is not AWS's by MLFLOW_S3_ENDPOINT_URL. Thread-safe.
  */
 public final class TrackedFiles implements ArtifactUploader {
@@ -28,8 +29,28 @@ public final class TrackedFiles implements ArtifactUploader {
 
     @Override
     public void upload(String uri, Path file) {
+        withFiles(files -> files.copy(Location.of(file), Location.of(uri)));
+    }
+
+    /**
+     * Copies all files below a URI into a folder.
+     *
+     * @throws TrackingException when they cannot be read
+     */
+    public void download(String uri, Path folder) {
+        withFiles(files -> {
+            Location source = Location.of(uri);
+            files.walk(
+                    source,
+                    entry -> Location.of(folder)
+                            .below(entry.location().in(source))
+                            .ifPresent(target -> files.copy(entry.location(), target)));
+        });
+    }
+
+    private void withFiles(Consumer<FileSystem> work) {
         try (AnyFiles files = new AnyFiles(options)) {
-            files.copy(Location.of(file), Location.of(uri));
+            work.accept(files);
         } catch (FlowCutException e) {
             throw new TrackingException(String.valueOf(e.getMessage()), e);
         }

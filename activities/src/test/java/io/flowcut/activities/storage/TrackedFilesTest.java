@@ -24,6 +24,8 @@ class TrackedFilesTest {
             assertThat(uploader.accepts("file:///x")).isFalse();
             uploader.upload("s3://" + S3Server.BUCKET + "/mlflow/1/run/artifacts/config.json", file);
             assertThat(server.file("mlflow/1/run/artifacts/config.json")).hasSameBinaryContentAs(file);
+            uploader.download("s3://" + S3Server.BUCKET + "/mlflow/1/run", folder.resolve("copy"));
+            assertThat(folder.resolve("copy/artifacts/config.json")).hasSameBinaryContentAs(file);
             assertThatThrownBy(() -> uploader.upload("s3://no-such-bucket/config.json", file))
                     .isInstanceOf(TrackingException.class)
                     .hasMessageContaining("s3://no-such-bucket/config.json")

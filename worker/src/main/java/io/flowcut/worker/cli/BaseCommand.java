@@ -1,12 +1,19 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.TemporalService;
+import io.flowcut.worker.tracking.Evaluation;
+import io.flowcut.worker.tracking.RegisteredModels;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.Command;
@@ -70,6 +77,35 @@ abstract class BaseCommand implements Callable<Integer> {
             terminal().json(Map.of("state", "stopped", "exitCode", exitCode));
         }
         return exitCode;
+    }
+
+    /**
+     * Loads the configuration of a labelling job. A model of MLflow's registry is replaced by a copy of its version.
+     *
+     * @param settings assignments that win over those of the command line
+     * @param store the artifact store of the job, given its settings
+     */
+    final FlowCutConfig loadWithModel(
+            ConfigOptions options, List<String> settings, Function<StorageConfig, StorageOptions> store) {
+        FlowCutConfig given = options.load(environment(), settings);
+        RegisteredModels registry = new RegisteredModels(environment());
+        return registry.find(given.pipeline())
+                .map(model -> {
+                    terminal().err().println("model: " + model.uri());
+                    List<String> all = new ArrayList<>(settings);
+                    all.add(RegisteredModels.SETTING + "=" + registry.fetch(model, store.apply(given.storage())));
+                    return options.load(environment(), all);
+                })
+                .orElse(given);
+    }
+
+    /** Tells MLflow of an evaluation. What goes wrong is said, and does not fail the command. */
+    final void track(Evaluation evaluation) {
+        terminal().out().flush();
+        program()
+                .tracking()
+                .record(evaluation)
+                .ifPresent(trouble -> terminal().err().println("flowcut: " + trouble));
     }
 
     /** A usage error: the program exits with 2. */

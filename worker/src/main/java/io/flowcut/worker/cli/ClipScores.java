@@ -84,6 +84,11 @@ final class ClipScores {
         return String.format(Locale.ROOT, "%.3f", value);
     }
 
+    /** The means over all clips. */
+    Map<String, Double> metrics() {
+        return Map.of("firstTrackIou", firstTrack(), "meanJ", meanJ());
+    }
+
     Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("clipsScored", results.size());

@@ -3,6 +3,8 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.dataset.benchmark.FrameFiles;
 import io.flowcut.activities.dataset.benchmark.TrueClips;
 import io.flowcut.activities.evaluation.TrackEvaluation;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.worker.tracking.Evaluation;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +17,11 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "evaluate",
-        description = "Score labels against the ground truth.",
+        description = {
+            "Score labels against the ground truth.",
+            "",
+            "The metrics of labels in an output folder are also logged to the MLflow run that made them."
+        },
         subcommands = {EvaluateDavisCommand.class, EvaluateYtvisCommand.class, EvaluateCommand.Tracks.class})
 final class EvaluateCommand extends BaseCommand {
     /** {@code flowcut evaluate tracks}. */
@@ -69,9 +75,19 @@ final class EvaluateCommand extends BaseCommand {
                 if (json.wanted) {
                     terminal().json(scores.json());
                 }
+                track(new Evaluation("tracks", truth, predicted, scores.metrics()));
                 return ExitCode.DONE;
             }
-            print(TrackEvaluation.of(truth, predicted));
+            TrackEvaluation.Result found = TrackEvaluation.of(truth, predicted);
+            print(found);
+            // MLflow takes few characters in a key.
+            String video = Location.of(predicted).name().replaceAll("[^A-Za-z0-9_-]", "_");
+            Map<String, Double> metrics = Map.of(
+                    "bestTrackIou", found.bestTrackIou(),
+                    "firstTrackIou", found.firstTrackIou(),
+                    "allTracksIou", found.allTracksIou(),
+                    "meanJ", found.meanJ());
+            track(new Evaluation("video/" + video, truth, predicted, metrics));
             return ExitCode.DONE;
         }
 

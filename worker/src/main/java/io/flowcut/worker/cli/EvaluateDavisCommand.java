@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.dataset.benchmark.DavisFolders;
 import io.flowcut.activities.evaluation.davis.DavisEvaluator;
 import io.flowcut.activities.evaluation.davis.DavisResult;
+import io.flowcut.worker.tracking.Evaluation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,6 +107,7 @@ final class EvaluateDavisCommand extends BaseCommand {
             scores.print(terminal().out());
             sheet.ifPresent(scores::draw);
             figures.write(scores.json(), terminal());
+            track(new Evaluation("davis2016", truth, found, scores.metrics()));
             return ExitCode.DONE;
         }
         DavisFolders folders = DavisFolders.open(
@@ -118,6 +120,7 @@ final class EvaluateDavisCommand extends BaseCommand {
         DavisResult result = new DavisEvaluator(task, maxProposals).evaluate(sequences, found);
         print(result);
         figures.write(json(result), terminal());
+        track(new Evaluation(semiSupervised ? "davisSemiSupervised" : "davis", truth, found, result.figures()));
         return ExitCode.DONE;
     }
 

@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.evaluation.ytvis.ApFigures;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
+import io.flowcut.worker.tracking.Evaluation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -48,6 +49,11 @@ final class EvaluateYtvisCommand extends BaseCommand {
         YtvisEvaluator.Result result = new YtvisEvaluator().evaluate(annotations, results);
         print(result, annotations);
         figures.write(json(result), terminal());
+        Map<String, Double> metrics = new LinkedHashMap<>(result.classAware().summary());
+        result.classAgnostic().summary().forEach((name, value) -> metrics.put("agnostic/" + name, value));
+        // -1 stands for a metric without any ground-truth object.
+        metrics.values().removeIf(value -> value < 0);
+        track(new Evaluation("ytvis", truth, found, metrics));
         return ExitCode.DONE;
     }
 

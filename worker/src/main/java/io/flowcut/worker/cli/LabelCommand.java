@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.worker.service.EmbeddedService;
@@ -69,9 +70,10 @@ class LabelCommand extends BaseCommand {
     @Override
     public final Integer call() {
         LabelJob job = new LabelJob(videos.inputs(), videos.name().orElseGet(() -> folderName(out)));
-        FlowCutConfig loaded = config.load(
-                environment(),
-                Stream.concat(videos.settings().stream(), settings().stream()).toList());
+        FlowCutConfig loaded = loadWithModel(
+                config,
+                Stream.concat(videos.settings().stream(), settings().stream()).toList(),
+                storage -> storage.options(Job.defaultStore(out)));
         if (preview) {
             return preview(new PreviewJob(job), loaded);
         }

@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  flowcut predict clip.mp4 --model out/training/model --out out/predicted",
             "  flowcut predict videos/ --model out/model --out out/all --set prediction.minScore=0.5",
+            "  flowcut predict videos/ --model models:/flowcut@champion --out out/all",
             "",
             "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."
         })
@@ -33,7 +34,9 @@ final class PredictCommand extends LabelCommand {
             names = {"-m", "--model"},
             paramLabel = "MODEL",
             required = true,
-            description = "Folder that flowcut train wrote, s3://bucket/prefix, or its name in the model cache.")
+            description =
+                    "Folder that flowcut train wrote, s3://bucket/prefix, its name in the model cache, or a version in"
+                            + " MLflow's registry: models:/NAME@ALIAS or models:/NAME/VERSION.")
     private String model;
 
     @Override

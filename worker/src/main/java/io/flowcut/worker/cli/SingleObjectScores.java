@@ -85,6 +85,15 @@ final class SingleObjectScores {
                 sequences.stream().map(sequence -> sequence.score(choice)).toList());
     }
 
+    /** The means over all sequences, such as {@code first/J-Mean}. */
+    Map<String, Double> metrics() {
+        Map<String, Double> metrics = new LinkedHashMap<>();
+        for (Choice choice : Choice.values()) {
+            means(choice).forEach((name, value) -> metrics.put(key(choice) + "/" + name, value));
+        }
+        return metrics;
+    }
+
     /** The figures under their official names: means at the top, then those of each sequence. */
     Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();

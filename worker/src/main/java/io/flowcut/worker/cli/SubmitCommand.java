@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.MetricsConfig;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
@@ -80,7 +81,7 @@ final class SubmitCommand extends BaseCommand {
                 .setPriorityKey(priority)
                 .setFairnessKey(fairnessKey)
                 .build();
-        FlowCutConfig loaded = config.load(environment(), videos.settings());
+        FlowCutConfig loaded = loadWithModel(config, videos.settings(), StorageConfig::shared);
         JobOutput output = JobOutput.of(out);
         LabelJob job = new LabelJob(videos.inputs(), videos.name().orElseGet(output::name));
         // Traces begin here; metrics are a worker's.

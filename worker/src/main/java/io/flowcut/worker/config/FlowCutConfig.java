@@ -39,6 +39,10 @@ public record FlowCutConfig(
         return new FlowCutConfig(pipeline, assembly, training, other, models, worker, metrics, log);
     }
 
+    public FlowCutConfig with(AssemblyConfig other) {
+        return new FlowCutConfig(pipeline, other, training, storage, models, worker, metrics, log);
+    }
+
     /** This process with what another one asks to compute. */
     public FlowCutConfig with(PipelineConfig other) {
         return new FlowCutConfig(other, assembly, training, storage, models, worker, metrics, log);

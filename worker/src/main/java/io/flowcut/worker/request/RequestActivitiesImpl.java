@@ -10,6 +10,7 @@ import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.service.ServiceSetup;
+import io.flowcut.worker.tracking.RegisteredModels;
 import io.flowcut.worker.tracking.RunTracking;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
@@ -28,17 +29,23 @@ import io.temporal.activity.Activity;
 import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.activity.ActivityInfo;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Understands what other applications ask for. */
 final class RequestActivitiesImpl implements RequestActivities {
+    private static final Logger log = LoggerFactory.getLogger(RequestActivitiesImpl.class);
+
     private final RequestedLabels labels;
     private final Map<String, String> environment;
 
-    /** @param environment variables to take the tracking server of labelling runs from */
+    /** @param environment variables to take the tracking server from */
     RequestActivitiesImpl(RequestedLabels labels, Map<String, String> environment) {
         this.labels = labels;
         this.environment = environment;
@@ -58,8 +65,29 @@ final class RequestActivitiesImpl implements RequestActivities {
                 place(config.classes().examples());
             }
             place(asked.output());
-            return labels.open(asked, config, run(context.getInfo()), knowsAttributes(context), progress::finished);
+            return labels.open(
+                    asked,
+                    config,
+                    withModel(asked, config),
+                    run(context.getInfo()),
+                    knowsAttributes(context),
+                    progress::finished);
         });
+    }
+
+    /** The same settings with a copy of its version in place of a model of MLflow's registry. */
+    private PipelineConfig withModel(LabelRequest asked, PipelineConfig given) {
+        RegisteredModels registry = new RegisteredModels(environment);
+        return registry.find(given)
+                .map(model -> {
+                    Map<String, Object> settings = new LinkedHashMap<>(asked.settings());
+                    // The last value of a key counts, also against one that is given by section and name.
+                    settings.remove(RegisteredModels.SETTING);
+                    settings.put(RegisteredModels.SETTING, registry.fetch(model, labels.storage()));
+                    return ConfigLoader.ofRequest(settings, PipelineConfig.DEFAULT)
+                            .pipeline();
+                })
+                .orElse(given);
     }
 
     private static boolean knowsAttributes(ActivityExecutionContext context) {
@@ -123,11 +151,26 @@ final class RequestActivitiesImpl implements RequestActivities {
     }
 
     @Override
+    public List<String> trackAssembly(Assembled made) {
+        AssemblyRequest request = made.request();
+        return ActivityBoundary.call(progress -> new RunTracking(environment)
+                        .record(
+                                Location.of(request.output()),
+                                request.name(),
+                                made.result(),
+                                labels.config().with(request.config()),
+                                Instant.ofEpochMilli(made.startedMillis()))
+                        .stream()
+                        .toList());
+    }
+
+    @Override
     public TrainingRequest openTraining(Object request) {
         ActivityExecutionContext context = Activity.getExecutionContext();
         return ActivityBoundary.call(progress -> {
             TrainRequest asked = RequestReader.read(request, TrainRequest.class);
             JobOutput output = place(asked.output());
+            new RunTracking(environment).artifactTrouble().ifPresent(log::warn);
             return new TrainingRequest(
                     asked.name().orElseGet(output::name),
                     place(asked.dataset()).uri(),

@@ -28,19 +28,26 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
     /**
      * Finds the videos, and looks whether the output folder is free.
      *
+     * @param pipeline as the request gives it; it tells whose the output folder is, wherever an alias of a model points
+     * @param resolved what the job runs with
      * @param run tells the run from all others; a name that a folder can have
      * @param attributes whether the service knows our search attributes
      * @param progress is told how many videos were found so far
      */
     public OpenedLabels open(
-            LabelRequest asked, PipelineConfig pipeline, String run, boolean attributes, IntConsumer progress) {
+            LabelRequest asked,
+            PipelineConfig pipeline,
+            PipelineConfig resolved,
+            String run,
+            boolean attributes,
+            IntConsumer progress) {
         Instant started = Instant.now();
         JobOutput output = JobOutput.of(asked.output());
         storage.check(output.place());
         LabelJob job = new LabelJob(asked.inputs(), asked.name().orElseGet(output::name));
         String staging =
                 output.place().resolve(OutputNames.STAGING).resolve(run).uri();
-        DatasetRequest request = job.request(storage, pipeline, staging, attributes, progress, found -> {
+        DatasetRequest request = job.request(storage, resolved, staging, attributes, progress, found -> {
             if (!asked.replace()) {
                 LabelJob.check(output, storage, asGiven(asked, pipeline, found.name(), output));
             }

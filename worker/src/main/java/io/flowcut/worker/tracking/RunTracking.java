@@ -1,5 +1,6 @@
 package io.flowcut.worker.tracking;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.storage.AnyFiles;
@@ -10,16 +11,20 @@ import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.TrackedFiles;
 import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.activities.training.tracking.OutputOutbox;
+import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
+import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -36,6 +41,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,12 +49,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells MLflow of labelling runs and of training datasets. What is finished goes through an outbox in the output folder, on a disk or in S3. It
+ * Tells MLflow of labelling runs, their evaluations, and training datasets. What is finished goes through an outbox in the output folder, on a disk or in S3. It
  * is sent at once when MLFLOW_TRACKING_URI is set; {@code flowcut tracking push} sends it later. A tracking server that is
  * down never fails a run.
  */
@@ -133,7 +140,11 @@ public final class RunTracking {
         long end = start + Math.round(summary.seconds() * 1000);
         List<String> files = List.of(OutputNames.PREVIEW, OutputNames.REPORT, OutputNames.SUMMARY);
         Run run = new Run("label", summary.name(), start, end, tags(summary), metrics(summary), files);
-        return record(out, storage, run, summary.config(), stored -> videos(summary));
+        return record(out, storage, run, summary.config(), stored -> {
+            List<TrackingEvent> inputs = new ArrayList<>(List.of(videos(summary)));
+            inputs.addAll(model(stored, summary));
+            return inputs;
+        });
     }
 
     /**
@@ -145,7 +156,7 @@ public final class RunTracking {
     public Optional<String> record(
             Location out, String name, AssemblyResult result, FlowCutConfig config, Instant started) {
         long end = Instant.now().toEpochMilli();
-        Map<String, String> tags = Map.of("flowcut.dataset", name, "flowcut.datasetDigest", result.digest());
+        Map<String, String> tags = Map.of("flowcut.dataset", name, OutputOutbox.DIGEST_TAG, result.digest());
         Map<String, Double> metrics = new LinkedHashMap<>();
         metrics(metrics, "train", result.train());
         metrics(metrics, "val", result.val());
@@ -171,32 +182,45 @@ public final class RunTracking {
             Map<String, Double> metrics,
             List<String> files) {}
 
-    /** @param dataset describes what the run read or made, given access to its files */
+    /** @param inputs describes what the run read or made, and the runs that it follows, given access to its files */
     private Optional<String> record(
             Location out,
             StorageConfig storage,
             Run run,
             Map<String, Map<String, Object>> config,
-            Function<FileSystem, DatasetLogged> dataset) {
+            Function<FileSystem, List<TrackingEvent>> inputs) {
         String key = live.map(LiveRun::key)
                 .orElseGet(() -> run.kind() + "-" + run.name().replaceAll("[^A-Za-z0-9._-]", "_") + "-" + run.start());
         live = Optional.empty();
         sending.join();
         Map<String, String> tags = new LinkedHashMap<>(run.tags());
-        tags.put("mlflow.source.name", "flowcut " + run.kind());
+        tags.put(OutputOutbox.COMMAND_TAG, "flowcut " + run.kind());
         tags.put("mlflow.source.type", "LOCAL");
         Map<String, String> params = new LinkedHashMap<>();
         config.forEach((section, keys) ->
                 keys.forEach((name, value) -> params.put(section + "." + name, String.valueOf(value))));
-        try (AnyFiles files = new AnyFiles(storage.options(""));
-                OutputOutbox outbox = new OutputOutbox(files, Location.of(out.uri()))) {
+        return change(out, storage, (files, outbox) -> {
+            List<TrackingEvent> described = inputs.apply(files);
             outbox.append(
                     key,
                     new RunStarted(tracking.experiment(), run.kind() + " " + run.name(), run.start(), params, tags));
-            outbox.append(key, dataset.apply(files));
+            described.forEach(event -> outbox.append(key, event));
             outbox.append(key, points(run.metrics(), run.end(), (run.end() - run.start()) / 1000 + 1));
             run.files().forEach(file -> outbox.appendFile(key, file));
             outbox.append(key, new RunEnded(Status.FINISHED, run.end()));
+        });
+    }
+
+    /** Appends to the outbox of a folder, and sends it where a server is named; returns what went wrong. */
+    private Optional<String> change(Location out, StorageConfig storage, BiConsumer<FileSystem, OutputOutbox> append) {
+        try (AnyFiles files = new AnyFiles(storage.options(""));
+                OutputOutbox outbox = new OutputOutbox(files, Location.of(out.uri()))) {
+            try {
+                append.accept(files, outbox);
+            } catch (TrackingException e) {
+                // Nothing waits for a later push then.
+                return Optional.of("tracking: not recorded: " + e.getMessage());
+            }
             outbox.save();
             return (tracking.hasServer() ? outbox.push(tracking, () -> {}).trouble() : Optional.<String>empty())
                     .map(trouble -> OutputOutbox.later(trouble, out));
@@ -204,6 +228,30 @@ public final class RunTracking {
             return Optional.of(OutputOutbox.later(String.valueOf(e.getMessage()), out));
         } catch (FlowCutException e) {
             return Optional.of("tracking: the run may be missing in MLflow: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Adds an evaluation to the run that made the labels. Labels that are not in an output folder have none.
+     *
+     * @return what went wrong, in one line
+     */
+    public Optional<String> record(Evaluation evaluation) {
+        return evaluation
+                .output()
+                .flatMap(out -> change(out, StorageConfig.DEFAULT, (files, outbox) -> evaluation.append(out, outbox)));
+    }
+
+    /** Why the model of a training will not reach MLflow, with the remedy; empty also when the server cannot be asked. */
+    public Optional<String> artifactTrouble() {
+        try {
+            return (tracking.hasServer() ? tracking.artifactTrouble() : Optional.<String>empty())
+                    .map(trouble ->
+                            "tracking: metrics will be logged, but the model will not be registered: " + trouble);
+        } catch (TrackingException e) {
+            // The training does not need the server, and says at its end what could not be sent.
+            log.info("the artifact root is not known: {}", e.getMessage());
+            return Optional.empty();
         }
     }
 
@@ -257,11 +305,31 @@ public final class RunTracking {
                 "labelling");
     }
 
+    /** What is known of the trained model that made the labels: its version in the registry, and its run. */
+    private static List<TrackingEvent> model(FileSystem files, RunSummary summary) {
+        String name = String.valueOf(
+                summary.config().getOrDefault("prediction", Map.of()).getOrDefault("model", ""));
+        if (!name.contains("/")) {
+            return List.of();
+        }
+        Location folder = Location.of(name);
+        Optional<ModelVersion> version = RegisteredModels.versionIn(files, folder);
+        List<TrackingEvent> events = new ArrayList<>();
+        version.ifPresent(one -> events.add(new TagsSet(Map.of("flowcut.model", one.uri()))));
+        version.map(ModelVersion::run)
+                .orElseGet(() -> folder.name().equals("model")
+                        ? OutputOutbox.lastRun(
+                                files, folder.parent(), Map.of(OutputOutbox.COMMAND_TAG, "flowcut train"))
+                        : Optional.empty())
+                .ifPresent(run -> events.add(new RunsLinked("model", List.of(run))));
+        return events;
+    }
+
     private static Map<String, String> tags(RunSummary summary) {
         Map<String, String> tags = new LinkedHashMap<>();
         tags.put("mlflow.runName", "label " + title(summary));
         tags.put("flowcut.dataset", summary.name());
-        tags.put("flowcut.datasetDigest", summary.digests().dataset());
+        tags.put(OutputOutbox.DIGEST_TAG, summary.digests().dataset());
         tags.put("flowcut.labelledBy", summary.labelledBy());
         for (RunSummary.Model model : summary.models()) {
             tags.merge(
@@ -335,13 +403,14 @@ public final class RunTracking {
         metrics.put(side + "/meanScore", split.meanScore());
     }
 
-    private static DatasetLogged dataset(FileSystem files, Location folder, String name, AssemblyResult result) {
+    /** The dataset, and links to the runs of its labels. */
+    private static List<TrackingEvent> dataset(FileSystem files, Location folder, String name, AssemblyResult result) {
         JsonMapper json = new JsonMapper();
         Location description = folder.resolve("dataset.json");
-        String columns;
+        JsonNode described;
         try (InputStream in =
                 files.open(description).orElseThrow(() -> new TrackingException(description + ": is missing"))) {
-            columns = json.readTree(in).path("schema").toString();
+            described = json.readTree(in);
         } catch (IOException e) {
             throw new TrackingException(description + ": cannot be read: " + e.getMessage(), e);
         }
@@ -350,6 +419,21 @@ public final class RunTracking {
         profile.put("trainSegments", result.train().segments());
         profile.put("valSegments", result.val().segments());
         profile.put("instances", result.train().instances() + result.val().instances());
-        return new DatasetLogged(name, result.digest(), folder.uri(), columns, profile.toString(), "training");
+        DatasetLogged dataset = new DatasetLogged(
+                name,
+                result.digest(),
+                folder.uri(),
+                described.path("schema").toString(),
+                profile.toString(),
+                "training");
+        List<LinkedRun> labels = described
+                .path("labels")
+                .valueStream()
+                .flatMap(
+                        uri -> OutputOutbox.lastRun(
+                                files, Location.of(uri.asText()), Map.of(OutputOutbox.COMMAND_TAG, "flowcut label"))
+                                .stream())
+                .toList();
+        return labels.isEmpty() ? List.of(dataset) : List.of(dataset, new RunsLinked("labels", labels));
     }
 }

@@ -2,11 +2,13 @@ package io.flowcut.workflows.request;
 
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.assembly.AssemblyRequest;
+import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.activity.ActivityInterface;
 import io.temporal.activity.ActivityMethod;
+import java.util.List;
 
 /** Turns requests as users write them into those that name everything, and brings labels to their place. */
 @ActivityInterface
@@ -29,6 +31,9 @@ public interface RequestActivities {
     /** Labels that are finished in their staging folder. */
     record StagedLabels(OpenedLabels opened, DatasetResult result) {}
 
+    /** A dataset that is finished, and when it was begun, in milliseconds since 1970. */
+    record Assembled(AssemblyRequest request, AssemblyResult result, long startedMillis) {}
+
     /** Reads a {@link io.flowcut.workflows.api.LabelRequest}, and finds its videos. */
     @ActivityMethod
     OpenedLabels openLabels(Object request);
@@ -44,6 +49,10 @@ public interface RequestActivities {
     /** Reads an {@link io.flowcut.workflows.api.AssembleRequest}. */
     @ActivityMethod
     AssemblyRequest openAssembly(Object request);
+
+    /** Records the MLflow run of a dataset, and returns warnings; it does not fail when the server is away. */
+    @ActivityMethod
+    List<String> trackAssembly(Assembled dataset);
 
     /** Reads a {@link io.flowcut.workflows.api.TrainRequest}. */
     @ActivityMethod

@@ -85,6 +85,11 @@ class LabelVideosTest {
         }
 
         @Override
+        public List<String> trackAssembly(Assembled dataset) {
+            throw new UnsupportedOperationException(AssembleRequest.class.getName());
+        }
+
+        @Override
         public TrainingRequest openTraining(Object request) {
             throw new UnsupportedOperationException(TrainingRequest.class.getName());
         }

@@ -10,6 +10,7 @@ import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -20,12 +21,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What waits for MLflow in an output folder, on a disk or in S3, where any machine finds it. Objects of S3 cannot be appended
  * to, so the outbox of such a folder is worked on in a local copy, and {@link #save} writes back what has changed.
  */
 public final class OutputOutbox implements AutoCloseable {
+    /** Tag with the command that a run stands for, such as {@code flowcut label}. */
+    public static final String COMMAND_TAG = "mlflow.source.name";
+
+    /** Tag with the digest of the labels or the dataset that a run made, or that a training read. */
+    public static final String DIGEST_TAG = "flowcut.datasetDigest";
+
+    private static final Logger log = LoggerFactory.getLogger(OutputOutbox.class);
+
     private final FileSystem files;
     private final Location output;
     private final Optional<WorkFolder> copy;
@@ -99,6 +110,31 @@ public final class OutputOutbox implements AutoCloseable {
         } catch (IOException e) {
             throw FlowCutException.storage(file.toString(), "cannot be read: " + e.getMessage(), e);
         }
+    }
+
+    /** The last run into this folder that has these tags, and is not nested in another one. */
+    public Optional<LinkedRun> lastRun(Map<String, String> tags) {
+        return outbox.runs().stream()
+                .map(key -> Map.entry(key, outbox.started(key)))
+                .filter(run -> run.getValue().parent().isEmpty()
+                        && run.getValue().tags().entrySet().containsAll(tags.entrySet()))
+                .max(Comparator.comparingLong(run -> run.getValue().startMillis()))
+                .map(run -> new LinkedRun(run.getValue().name(), run.getValue().experiment(), run.getKey()));
+    }
+
+    /** The same for a folder that another run starts from. That run is worth having without its link, so nothing is thrown. */
+    public static Optional<LinkedRun> lastRun(FileSystem files, Location folder, Map<String, String> tags) {
+        try (OutputOutbox source = new OutputOutbox(files, folder)) {
+            return source.lastRun(tags);
+        } catch (TrackingException | FlowCutException e) {
+            log.warn("tracking: no link to the run of {}: {}", folder, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** All events of a run, sent or not. */
+    public List<TrackingEvent> events(String runKey) {
+        return outbox.all(runKey).stream().map(Outbox.Entry::event).toList();
     }
 
     /** Adds an event to a run. */

@@ -1,6 +1,8 @@
 package io.flowcut.activities.training.tracking;
 
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.training.run.Curve;
 import io.flowcut.activities.training.tracking.TrackingServer.WorkflowRun;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
@@ -9,6 +11,7 @@ import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.workflows.ArtifactRef;
@@ -91,10 +94,10 @@ final class TrainingEvents {
     private Map<String, String> tags(TrainingData data) {
         Map<String, String> tags = new LinkedHashMap<>();
         tags.put("flowcut.dataset", data.name());
-        tags.put("flowcut.datasetDigest", data.digest());
+        tags.put(OutputOutbox.DIGEST_TAG, data.digest());
         tags.put("flowcut.version", server.version());
         tags.put("mlflow.source.git.commit", server.gitCommit());
-        tags.put("mlflow.source.name", "flowcut train");
+        tags.put(OutputOutbox.COMMAND_TAG, "flowcut train");
         tags.put("mlflow.source.type", "JOB");
         return tags;
     }
@@ -145,6 +148,15 @@ final class TrainingEvents {
                 outbox.append(key, end);
             }
         }
+    }
+
+    /** Links the run to that of its dataset. */
+    void appendLink(OutputOutbox outbox, FileSystem files) {
+        TrainingData data = state.first();
+        Map<String, String> tags =
+                Map.of(OutputOutbox.COMMAND_TAG, "flowcut assemble", OutputOutbox.DIGEST_TAG, data.digest());
+        OutputOutbox.lastRun(files, Location.of(data.uri()), tags)
+                .ifPresent(run -> outbox.append(key(), new RunsLinked("dataset", List.of(run))));
     }
 
     /** Returns the key of the round's run. */
@@ -207,7 +219,7 @@ final class TrainingEvents {
                         name,
                         "model",
                         "Round " + best.round() + " of the training " + name() + ", Temporal workflow `" + workflow.id()
-                                + "`. Use it by `flowcut predict --model FOLDER`.",
+                                + "`. Use it by `flowcut predict --model models:/" + name + "/VERSION`.",
                         Curve.AP50,
                         best.model().validation().map(Validation::ap50),
                         state.first().validationDigest(),

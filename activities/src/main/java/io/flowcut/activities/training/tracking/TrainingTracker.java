@@ -71,6 +71,7 @@ public final class TrainingTracker {
         try (WorkFolder work = new WorkFolder();
                 OutputOutbox outbox = new OutputOutbox(files, finished ? output : Location.of(work.path()))) {
             events.append(outbox);
+            events.appendLink(outbox, files);
             if (finished) {
                 appendModel(outbox, events, training, alive);
             } else {
