@@ -1,5 +1,6 @@
 package io.flowcut.mlflow;
 
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -16,21 +17,23 @@ final class ClientTransport implements Transport {
 
     private final ServerConnection server;
 
-    /** @param server gives the address, the credentials and the deadline */
+    /** @param server gives the address, the credentials and the deadline, and makes the calls that the client gives up on */
     ClientTransport(ServerConnection server) {
         this.server = server;
     }
 
     @Override
     public String send(String path, @Nullable String json) {
-        String answer = call(path, json);
         // The client takes a redirect that it does not follow, as that of any POST, for the answer.
-        return ServerConnection.isJsonObject(answer) ? answer : server.send(path, json);
+        return call(path, json).filter(ServerConnection::isJsonObject).orElseGet(() -> server.send(path, json));
     }
 
-    /** Each call has a client of its own: a closed one is of no further use, and each status 429 costs one a connection. */
+    /**
+     * Each call has a client of its own: a closed one is of no further use, and each status 429 costs it one of its two
+     * connections. Empty when it had none left, so that the server has not taken the call.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // The executor is shut down with its task.
-    private String call(String path, @Nullable String json) {
+    private Optional<String> call(String path, @Nullable String json) {
         AtomicBoolean late = new AtomicBoolean();
         ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
         try (MlflowClient client = new MlflowClient(server.credentials())) {
@@ -39,7 +42,7 @@ final class ClientTransport implements Transport {
                 client.close();
             };
             watchdog.scheduleWithFixedDelay(end, server.silence().toMillis(), REPEAT_MILLIS, TimeUnit.MILLISECONDS);
-            return json == null ? client.sendGet(path) : client.sendPost(path, json);
+            return Optional.of(json == null ? client.sendGet(path) : client.sendPost(path, json));
         } catch (MlflowHttpException e) {
             throw server.failure(Transport.name(path), e.getStatusCode(), String.valueOf(e.getBodyMessage()));
         } catch (RuntimeException e) {
@@ -50,6 +53,10 @@ final class ClientTransport implements Transport {
                 Thread.currentThread().interrupt();
             }
             Throwable cause = e instanceof MlflowClientException && e.getCause() != null ? e.getCause() : e;
+            if (late.get() && cause.getCause() instanceof InterruptedException && Thread.interrupted()) {
+                // Closing ends the wait for a connection by interrupting this thread.
+                return Optional.empty();
+            }
             throw new ServerAwayException(
                     server.name() + ": " + (late.get() ? server.silent() : server.reason(cause)), e);
         } finally {

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What arrives when a server does not take everything. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
@@ -273,14 +275,18 @@ class PushTest {
         assertThat(waiting()).hasSize(1);
     }
 
-    @Test
-    void aServerWithTooManyRequestsIsAskedAgain() throws Exception {
+    /** After two such answers MLflow's client has no connection left, and waits for one. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aServerWithTooManyRequestsIsAskedAgain(int refusals) throws Exception {
+        environment.put("MLFLOW_HTTP_REQUEST_TIMEOUT", "4");
         int[] calls = {0};
         server.on("runs/search", exchange -> {
             server.read(exchange);
-            FakeMlflow.answer(exchange, ++calls[0] == 1 ? 429 : 200, "{}");
+            FakeMlflow.answer(exchange, ++calls[0] <= refusals ? 429 : 200, "{}");
         });
         assertThat(push().trouble()).isEmpty();
-        assertThat(calls[0]).isEqualTo(2);
+        assertThat(calls[0]).isEqualTo(refusals + 1);
+        assertThat(Thread.interrupted()).isFalse();
     }
 }
