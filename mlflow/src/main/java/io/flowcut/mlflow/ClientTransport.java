@@ -24,6 +24,10 @@ final class ClientTransport implements Transport {
 
     @Override
     public String send(String path, @Nullable String json) {
+        // On a redirect the client would take the credentials along to another host, such as a login page.
+        if (server.hasCredentials() && !server.hasAnsweredDirectly()) {
+            return server.send(path, json);
+        }
         // The client takes a redirect that it does not follow, as that of any POST, for the answer.
         return call(path, json).filter(ServerConnection::isJsonObject).orElseGet(() -> server.send(path, json));
     }
@@ -46,9 +50,8 @@ final class ClientTransport implements Transport {
         } catch (MlflowHttpException e) {
             throw server.failure(Transport.name(path), e.getStatusCode(), String.valueOf(e.getBodyMessage()));
         } catch (RuntimeException e) {
-            // Besides its own exception, the client throws IllegalStateException once it is closed, and a plain one
-            // when it is
-            // interrupted.
+            // Besides its own exception, the client throws IllegalStateException once it is closed, and a plain
+            // RuntimeException when it is interrupted.
             if (e.getCause() instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }

@@ -89,13 +89,14 @@ public final class Outbox {
         return entries(runKey, 0);
     }
 
-    /** The first event of a run. */
+    /** The start of a run. A training that is done again repeats it, possibly for another experiment, so the last one counts. */
     public RunStarted started(String runKey) {
-        List<Entry> all = all(runKey);
-        if (all.isEmpty() || !(all.get(0).event() instanceof RunStarted started)) {
-            throw new TrackingException("outbox run " + runKey + " does not begin with its start");
-        }
-        return started;
+        return all(runKey).stream()
+                .map(Entry::event)
+                .filter(RunStarted.class::isInstance)
+                .map(RunStarted.class::cast)
+                .reduce((earlier, later) -> later)
+                .orElseThrow(() -> new TrackingException("outbox run " + runKey + " has no start"));
     }
 
     /** Records that the server has everything up to {@code end}. */

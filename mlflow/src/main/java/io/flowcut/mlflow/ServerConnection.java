@@ -60,6 +60,7 @@ final class ServerConnection implements Transport, AutoCloseable {
     private final OkHttpClient elsewhere;
 
     private final OkHttpClient http;
+    private boolean answeredDirectly;
 
     /** @throws TrackingException when the URI is not one of a server, or a variable has a value that is not allowed */
     ServerConnection(String uri, Map<String, String> environment) {
@@ -97,6 +98,15 @@ final class ServerConnection implements Transport, AutoCloseable {
 
     BasicMlflowHostCreds credentials() {
         return credentials;
+    }
+
+    boolean hasCredentials() {
+        return credentials.getToken() != null || credentials.getUsername() != null;
+    }
+
+    /** Whether the last call was answered, and without a redirect. */
+    boolean hasAnsweredDirectly() {
+        return answeredDirectly;
     }
 
     /** How long the server may be silent. */
@@ -160,6 +170,7 @@ final class ServerConnection implements Transport, AutoCloseable {
         Request.Builder request =
                 json == null ? request(target) : request(target).post(RequestBody.create(json, JSON));
         try (Response response = execute(http, request.build())) {
+            answeredDirectly = response.priorResponse() == null;
             String answer = response.body().string();
             if (!response.isSuccessful()) {
                 throw failure(what, response.code(), answer);

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import okhttp3.Credentials;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,6 +129,33 @@ class PushTest {
             assertThat(push().trouble()).isEmpty();
             assertThat(moved.requests("runs/log-batch").get(0).text()).contains("kept");
         }
+    }
+
+    @Test
+    void aTokenDoesNotFollowARedirectToAnotherServer() throws Exception {
+        environment.put("MLFLOW_TRACKING_TOKEN", "s3cr3t");
+        try (FakeMlflow login = new FakeMlflow()) {
+            server.on("", exchange -> {
+                server.read(exchange);
+                exchange.getResponseHeaders().set("Location", login.uri() + exchange.getRequestURI());
+                FakeMlflow.answer(exchange, 307, "moved");
+            });
+            push();
+            assertThat(login.requests)
+                    .isNotEmpty()
+                    .noneMatch(request -> request.headers().containsKey("Authorization"));
+        }
+    }
+
+    @Test
+    void mlflowsClientHasThePasswordOnceTheServerHasAnswered() {
+        environment.put("MLFLOW_TRACKING_USERNAME", "ann");
+        environment.put("MLFLOW_TRACKING_PASSWORD", "s3cr3t");
+        assertThat(push().trouble()).isEmpty();
+        Map<String, List<String>> headers =
+                server.requests("runs/search").get(0).headers();
+        assertThat(headers.get("User-agent").get(0)).startsWith("mlflow-java-client");
+        assertThat(headers.get("Authorization")).containsExactly(Credentials.basic("ann", "s3cr3t"));
     }
 
     @Test

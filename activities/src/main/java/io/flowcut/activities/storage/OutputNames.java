@@ -23,6 +23,8 @@ public final class OutputNames {
     public static final String TRACKING = OWN + "/tracking";
     /** Held by the run that works in the folder. */
     public static final String LOCK = OWN + "/lock";
+    /** Held while an evaluation adds its metrics to the outbox, since several may run side by side. */
+    public static final String EVALUATION_LOCK = OWN + "/evaluation.lock";
     /** What the store knows the run by that wrote the labels. */
     public static final String RUN = OWN + "/run.json";
     /** The id of every video that was ever labelled into the folder. */

@@ -32,9 +32,6 @@ import java.util.stream.Stream;
  * @param metrics by their keys; those that are not finite are left out
  */
 public record Evaluation(String name, Path groundTruth, Path predicted, Map<String, Double> metrics) {
-    /** Held while an evaluation appends, since several of the same labels may run side by side. */
-    private static final String LOCK = OutputNames.OWN + "/evaluation.lock";
-
     /** The output folder that the labels lie in, if it has tracked runs. */
     Optional<Location> output() {
         Path given = predicted.toAbsolutePath().normalize();
@@ -49,8 +46,10 @@ public record Evaluation(String name, Path groundTruth, Path predicted, Map<Stri
     /** @throws TrackingException when no run made the labels as they are now, or the folder cannot be written */
     void append(Location out, OutputOutbox outbox) {
         Path folder = out.path().orElseThrow();
-        try (FileChannel channel =
-                        FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try (FileChannel channel = FileChannel.open(
+                        folder.resolve(OutputNames.EVALUATION_LOCK),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE);
                 FileLock ignored = channel.lock()) {
             String key = outbox.lastRun(
                             Map.of(OutputOutbox.COMMAND_TAG, "flowcut label", OutputOutbox.DIGEST_TAG, digest(folder)))

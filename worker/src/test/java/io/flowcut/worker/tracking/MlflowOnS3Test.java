@@ -10,6 +10,7 @@ import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
+import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.Status;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +37,7 @@ class MlflowOnS3Test {
     Path folder;
 
     @Test
-    void aLargeFileGoesInPartsIntoTheWorkspace() throws Exception {
+    void aLargeFileGoesInPartsIntoTheWorkspaceAndComesBackFromItsRegistry() throws Exception {
         byte[] content = new byte[2 * PART + 1000];
         new Random(0).nextBytes(content);
         Path large = Files.write(folder.resolve("state.bin"), content);
@@ -44,6 +46,7 @@ class MlflowOnS3Test {
         outbox.append("run-1", new RunStarted("shared", "r", 1, Map.of(), Map.of()));
         outbox.append("run-1", new ArtifactLogged(large.toString(), "checkpoints/state.bin"));
         outbox.append("run-1", new ArtifactLogged(small.toString(), "run.json"));
+        outbox.append("run-1", new ModelRegistered("m", "checkpoints", "", "AP", Optional.empty(), "", Map.of()));
         outbox.append("run-1", new RunEnded(Status.FINISHED, 2));
         try (S3Server s3 = new S3Server(folder.resolve("s3"));
                 RealMlflow server = RealMlflow.start(
@@ -69,10 +72,10 @@ class MlflowOnS3Test {
                     Integer.toString(PART),
                     "MLFLOW_MULTIPART_UPLOAD_CHUNK_SIZE",
                     Integer.toString(PART));
-            assertThat(new Tracking(environment, ArtifactUploader.none())
-                            .push(outbox, () -> {})
-                            .trouble())
-                    .isEmpty();
+            Tracking tracking = new Tracking(environment, ArtifactUploader.none());
+            assertThat(tracking.push(outbox, () -> {}).trouble()).isEmpty();
+            tracking.download(tracking.findModel("models:/m@champion"), folder.resolve("copy"));
+            assertThat(folder.resolve("copy/state.bin")).hasBinaryContent(content);
 
             assertThat(server.runs("shared")).isEmpty();
             JsonNode runs = server.runs("shared", "X-MLFLOW-WORKSPACE", "team-a");

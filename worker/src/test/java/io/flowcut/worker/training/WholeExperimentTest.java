@@ -172,6 +172,18 @@ class WholeExperimentTest {
         assertThat(trained.err().lines().findFirst().orElseThrow())
                 .contains("will not be registered", "gs://bucket/x", "MLFLOW_EXPERIMENT_NAME");
         assertThat(values(last(experiment, "train"), "metrics")).containsKey("round/steps");
+
+        // The remedy.
+        experiment = "served";
+        FakeTraining again = new FakeTraining();
+        Run registered = TrainingProgram.run(
+                environment(), again, "train", "--data", data, "--out", path("trained"), "--set", "training.steps=5");
+        assertThat(again.steps.get()).isZero();
+        assertThat(registered.out() + registered.err()).doesNotContain("tracking");
+        String run = last(experiment, "train").at("/info/run_id").asText();
+        assertThat(mlflow.get("/api/2.0/mlflow/model-versions/search?filter=run_id%3D%27" + run + "%27")
+                        .path("model_versions"))
+                .hasSize(1);
     }
 
     /** Registers the model of the release as that did, from an output folder of a training; the best value is the champion. */

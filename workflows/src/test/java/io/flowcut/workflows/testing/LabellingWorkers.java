@@ -10,6 +10,7 @@ import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.dataset.DatasetWorkflowImpl;
+import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
 import io.flowcut.workflows.training.TrainingWorkflowImpl;
 import io.flowcut.workflows.video.VideoWorkflow;
@@ -100,6 +101,7 @@ public final class LabellingWorkers {
                     DatasetWorkflowImpl.class,
                     AssemblyWorkflowImpl.class,
                     TrainingWorkflowImpl.class,
+                    AssembleDatasetImpl.class,
                     LabelVideosImpl.class);
             WorkflowReplayer.replayWorkflowExecution(history, worker);
         }
