@@ -55,8 +55,7 @@ final class Logging {
         // gRPC logs through java.util.logging, whose console handler would write around all this.
         java.util.logging.Logger.getLogger("io.grpc").setLevel(java.util.logging.Level.SEVERE);
         MLFLOW_HTTP.setLevel(java.util.logging.Level.OFF);
-        // MLflow's client calls every error status a rate limit, also the expected ones; its failures reach us as
-        // exceptions.
+        // MLflow's client calls every error status a rate limit; its real failures reach us as exceptions.
         context.getLogger("org.mlflow").setLevel(Level.ERROR);
     }
 
