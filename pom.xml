@@ -52,6 +52,9 @@
     <caffeine.version>3.2.4</caffeine.version>
     <mlflow.version>2.17.2</mlflow.version>
     <okhttp.version>5.3.2</okhttp.version>
+    <!-- S3Proxy, which the tests use, needs the same one. -->
+    <jetty.version>12.1.12</jetty.version>
+    <selenium.version>4.53.0</selenium.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
     <logback.version>1.5.38</logback.version>

@@ -9,6 +9,7 @@ import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,7 +36,7 @@ public final class TrackEmbeddings {
     private static final int VIEWS = 2;
 
     /** Tracks whose crops are cut in one pass through the video, and embedded together: the most that a kill costs. */
-    static final int BATCH = 16;
+    public static final int BATCH = 16;
 
     private final ArtifactStore store;
     private final Encoder encoder;
@@ -46,22 +47,31 @@ public final class TrackEmbeddings {
     private record View(Keyed track, TrackMask mask) {}
 
     public TrackEmbeddings(ArtifactStore store, VideoResult video, Encoder encoder) {
+        this(store, video.info(), views(store, video), encoder);
+    }
+
+    /** @param tracks the {@link #views(List)} of some tracks of the video */
+    public TrackEmbeddings(ArtifactStore store, VideoInfo video, List<List<TrackMask>> tracks, Encoder encoder) {
         this.store = store;
         this.encoder = encoder;
-        StepKey ofVideo = StepKey.of("track embedding", VERSION)
-                .input(video.info().digest())
-                .input(encoder.identity());
-        tracks = new ArrayList<>();
-        try (JsonLines.Reader<Track> found = JsonLines.open(store, video.tracks(), Track.class)) {
-            found.forEachRemaining(track -> {
-                List<TrackMask> views = views(track.masks());
-                StepKey key = ofVideo;
-                for (TrackMask view : views) {
-                    key = key.input(view.frame() + " " + view.mask().compressed());
-                }
-                tracks.add(new Keyed(key, views));
-            });
+        StepKey ofVideo =
+                StepKey.of("track embedding", VERSION).input(video.digest()).input(encoder.identity());
+        this.tracks = new ArrayList<>();
+        for (List<TrackMask> views : tracks) {
+            StepKey key = ofVideo;
+            for (TrackMask view : views) {
+                key = key.input(view.frame() + " " + view.mask().compressed());
+            }
+            this.tracks.add(new Keyed(key, views));
         }
+    }
+
+    private static List<List<TrackMask>> views(ArtifactStore store, VideoResult video) {
+        List<List<TrackMask>> views = new ArrayList<>();
+        try (JsonLines.Reader<Track> found = JsonLines.open(store, video.tracks(), Track.class)) {
+            found.forEachRemaining(track -> views.add(views(track.masks())));
+        }
+        return views;
     }
 
     /** The largest mask of each half of a track, where least of the object is hidden. */
@@ -115,6 +125,13 @@ public final class TrackEmbeddings {
             });
         }
         return crops;
+    }
+
+    /** The stored embeddings, in the order of the tracks. */
+    public List<Embedding> read() {
+        return stored().stream()
+                .map(track -> StoredJson.read(store, track, Embedding.class))
+                .toList();
     }
 
     /** Where each lies, in the order of the tracks. */

@@ -94,6 +94,8 @@ public final class OutputFolder {
      * @param digest of the labels that are about to be written
      */
     public void deleteSummaryOfOtherLabels(String digest) {
+        // Unfinished corrections of the earlier labels would bring those back. The new ones have all corrections.
+        files.delete(root.resolve(OutputNames.IMPORT));
         if (LabelRun.find(files, root)
                 .filter(run -> !run.digests().dataset().equals(digest))
                 .isPresent()) {

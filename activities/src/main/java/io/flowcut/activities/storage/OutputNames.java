@@ -29,7 +29,7 @@ public final class OutputNames {
     public static final String RUN = OWN + "/run.json";
     /** The id of every video that was ever labelled into the folder. */
     public static final String VIDEO_IDS = OWN + "/videos.jsonl";
-    /** There while an import changes the labels: what it needs to finish after a failure. */
+    /** There while the labels lack corrections of an import or a review: what is needed to finish them after a failure. */
     public static final String IMPORT = OWN + "/import.json";
     /** What was exported to the folder, a name a line. */
     public static final String EXPORTS = OWN + "/exports";

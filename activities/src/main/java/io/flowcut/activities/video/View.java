@@ -86,6 +86,12 @@ public final class View {
         return layout.starts()[frame];
     }
 
+    /** The frame of the view that stands for a labelled frame of the whole video. */
+    public int at(int wholeFrame) {
+        int at = Arrays.binarySearch(layout.starts(), wholeFrame);
+        return at >= 0 ? at : -at - 2;
+    }
+
     /** The labelled frames of its span. */
     public IntStream span(int frame) {
         LabelledFrames labelled = layout.labelled();
@@ -138,10 +144,9 @@ public final class View {
         if (layout.hasAllPixels()) {
             return Optional.empty();
         }
-        int at = Arrays.binarySearch(layout.starts(), wholeFrame);
         Area region = layout.region();
         Rle all = Rle.ofCounts(region.width(), region.height(), new int[] {0, (int) region.pixels()});
-        return Optional.of(inWhole(all, at >= 0 ? at : -at - 2));
+        return Optional.of(inWhole(all, at(wholeFrame)));
     }
 
     /** A mask in a frame of the view as one in the whole frame. It has no hidden pixels. */

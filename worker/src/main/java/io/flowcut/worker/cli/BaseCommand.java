@@ -108,6 +108,16 @@ abstract class BaseCommand implements Callable<Integer> {
                 .ifPresent(trouble -> terminal().err().println("flowcut: " + trouble));
     }
 
+    /** Whether the command line has an option. */
+    final boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    /** Says a line on standard error. */
+    final void note(String line) {
+        terminal().err().println("flowcut: " + line);
+    }
+
     /** A usage error: the program exits with 2. */
     final ParameterException misused(String message) {
         return new ParameterException(spec.commandLine(), message);

@@ -4,6 +4,7 @@ import io.flowcut.activities.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.AssemblyJob;
 import io.flowcut.worker.run.JobOutput;
+import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import java.io.PrintWriter;
@@ -64,9 +65,12 @@ final class DatasetCommand extends BaseCommand {
         private TemporalOptions temporal;
 
         @Override
-        public Integer call() {
+        public Integer call() throws InterruptedException {
             Instant started = Instant.now();
             FlowCutConfig settings = config.load(environment());
+            for (String source : labels) {
+                PendingCorrections.finish(() -> settings, source, this::note);
+            }
             Location folder = Location.of(JobOutput.of(out).uri());
             String folderName = folder.name().isEmpty() ? "dataset" : folder.name();
             AssemblyJob job = new AssemblyJob(labels, name == null ? folderName : name);

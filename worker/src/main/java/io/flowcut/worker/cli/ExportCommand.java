@@ -23,6 +23,7 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
+import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
@@ -104,10 +105,11 @@ final class ExportCommand extends BaseCommand {
     private boolean classes;
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         if (every < 1) {
             throw misused("--every: " + every + " is not a number of frames");
         }
+        PendingCorrections.finish(() -> new ConfigOptions().load(environment()), folder().toString(), this::note);
         LabelledDataset opened = new DatasetOpener(set).open(path);
         boolean ours = DatasetOpener.isLabels(path);
         boolean named = classes || !ours || opened.namedBy().isPresent() || format == Format.examples;

@@ -18,6 +18,10 @@ import io.flowcut.activities.dataset.export.DoubtfulTracks.Doubt;
 import io.flowcut.activities.dataset.export.PolygonLoss;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.storage.DiskFiles;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.worker.review.ReviewServer;
+import io.flowcut.worker.run.PendingCorrections;
+import io.flowcut.worker.run.StopSignal;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,24 +32,51 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "review",
         description = {
-            "Find the tracks that are most likely wrong, for a person to look at in CVAT.",
+            "Review tracks in the browser, or find those that are most likely wrong for CVAT.",
             "",
-            "Says which ones, in which frames and why, and writes a zip for each of their videos, as export does. It holds"
-                    + " all tracks of the video; the doubtful ones have the label \"" + CvatImport.CHECK
+            "With --serve it prints the address of a page on which you accept, delete, name, join, split and mend tracks. Edits are"
+                    + " saved at once, and are kept when the videos are labelled again. Ctrl-C ends it.",
+            "",
+            "Without --serve it says which tracks are doubtful, in which frames and why, and writes a zip for each of their videos, as"
+                    + " export does. It holds all tracks of the video; the doubtful ones have the label \""
+                    + CvatImport.CHECK
                     + "\", so the task in CVAT needs the labels \"" + Corrections.OBJECT + "\" and \""
                     + CvatImport.CHECK
                     + "\", and those of your classes. Give what comes back to flowcut import."
         },
-        footer = {"", "Example:", "  flowcut review out/clip --worst 5 --out review"})
+        footer = {
+            "",
+            "Examples:",
+            "  flowcut review out/clip --serve",
+            "  flowcut review out/clip --worst 5 --out review"
+        })
 final class ReviewCommand extends BaseCommand {
-    @Parameters(paramLabel = "DIR", description = "A folder that flowcut label wrote.")
-    private Path path;
+    private static final int HIGHEST_PORT = 65_535;
+
+    @Parameters(
+            paramLabel = "DIR",
+            description = "A folder that flowcut label wrote; with --serve also s3://bucket/prefix.")
+    private String labels;
+
+    @Option(names = "--serve", description = "Serve the page for the browser.")
+    private boolean serve;
+
+    @Option(names = "--port", paramLabel = "N", description = "The port of --serve; default: any free one.")
+    private int port;
+
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            description =
+                    "The address that --serve listens on; default: ${DEFAULT-VALUE}, which only this machine reaches.")
+    private String host = "127.0.0.1";
 
     @Option(names = "--worst", paramLabel = "N", description = "How many tracks; default: ${DEFAULT-VALUE}.")
     private int worst = 10;
@@ -56,14 +87,51 @@ final class ReviewCommand extends BaseCommand {
             description = "Folder for the zips; default: ${DEFAULT-VALUE}.")
     private Path out = Path.of("review");
 
+    @Mixin
+    private ConfigOptions config;
+
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
+        for (String option : serve ? List.of("--worst", "--out") : List.of("--port", "--host")) {
+            if (isGiven(option)) {
+                throw misused(option + (serve ? " has no meaning with --serve" : " needs --serve"));
+            }
+        }
+        return serve ? serve() : writeForCvat();
+    }
+
+    private int serve() throws InterruptedException {
+        if (port < 0 || port > HIGHEST_PORT) {
+            throw misused("--port: " + port + " is not a port");
+        }
+        try (ReviewServer server = ReviewServer.start(config.load(environment()), labels, host, port)) {
+            StopSignal stop = new StopSignal();
+            new Signals(
+                            stop,
+                            terminal().err(),
+                            "stopping; the labels get the last edits (a second signal stops at once)")
+                    .install();
+            if (!server.isLoopback()) {
+                note(
+                        "other machines can connect; whoever has the address can edit, and the connection is not encrypted");
+            }
+            note("open this address in a browser; Ctrl-C ends the review");
+            terminal().out().println(server.address());
+            terminal().out().flush();
+            stop.await();
+        }
+        return ExitCode.DONE;
+    }
+
+    private int writeForCvat() throws InterruptedException {
         if (worst < 1) {
             throw misused("--worst: " + worst + " is not a number of tracks");
         }
+        Path path = Location.of(labels).path().orElseThrow(() -> misused("labels in S3 are reviewed with --serve"));
+        PendingCorrections.finish(() -> config.load(environment()), labels, this::note);
         LabelledDataset dataset = new DatasetPart(
                 new DatasetOpener(Optional.empty()).open(path), Optional.empty(), true, RunFootage.read(path));
-        List<Doubt> doubts = DoubtfulTracks.worst(dataset, shots(), worst);
+        List<Doubt> doubts = DoubtfulTracks.worst(dataset, shots(path), worst);
         PrintWriter text = terminal().out();
         doubts.forEach(text::println);
         Map<LabelledVideo, List<Doubt>> byVideo = new LinkedHashMap<>();
@@ -81,7 +149,7 @@ final class ReviewCommand extends BaseCommand {
         return ExitCode.DONE;
     }
 
-    private Map<String, List<Integer>> shots() {
+    private static Map<String, List<Integer>> shots(Path path) {
         return LabelRun.read(LabelFiles.of(new DiskFiles(false)), path.toString()).videos().stream()
                 .collect(Collectors.toMap(SourceVideo::videoId, SourceVideo::shots));
     }

@@ -57,6 +57,9 @@ public final class HtmlReport {
 
     private static final int HISTOGRAM_BINS = 20;
 
+    /** Longer side of a picture on the page, in pixels. */
+    private static final int SIDE = 640;
+
     private final Function<VideoInfo, FrameSource> opener;
     private final Function<VideoInfo, Corrections> checked;
     private final ObjectMapper json;
@@ -105,8 +108,8 @@ public final class HtmlReport {
             Writer writer, Path folder, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store)
             throws IOException {
         String template = resource("report.html")
-                .replace("@@CSS@@", resource("report.css"))
-                .replace("@@SCRIPT@@", resource("report.js"));
+                .replace("@@CSS@@", resource("player.css") + resource("report.css"))
+                .replace("@@SCRIPT@@", script("dom.js", "masks.js", "timeline.js", "player.js", "report.js"));
         int data = template.indexOf("@@DATA@@");
         writer.write(template, 0, data);
         JsonGenerator out = json.getFactory().createGenerator(writer);
@@ -140,8 +143,8 @@ public final class HtmlReport {
             if (number < shown) {
                 try (FrameSource frames = opener.apply(video.info())) {
                     Corrections corrections = checked.apply(video.info());
-                    new VideoSection(out, video, tracks, corrections, frames, View.of(video.info(), store), pictures)
-                            .write();
+                    new VideoSection(video, tracks.tracks(), corrections, View.of(video.info(), store), SIDE)
+                            .write(out, frames, pictures);
                     if (number % ((shown + SHEET - 1) / SHEET) == 0) {
                         addTo(sheet, tracks, video.info().labelled(), frames, Math.max(1, SHEET / shown));
                     }
@@ -202,6 +205,15 @@ public final class HtmlReport {
 
     private static void count(int[] histogram, double score) {
         histogram[Math.min(histogram.length - 1, (int) (score * histogram.length))]++;
+    }
+
+    /** Modules as one, each after those that it imports. */
+    private static String script(String... modules) throws IOException {
+        StringBuilder script = new StringBuilder();
+        for (String module : modules) {
+            script.append(resource(module).replaceAll("(?m)^import [^;]*;$", ""));
+        }
+        return script.toString();
     }
 
     private static String resource(String name) throws IOException {

@@ -2,11 +2,9 @@ package io.flowcut.worker.report;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.dataset.correction.Corrections;
-import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
-import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.PictureEncoder;
 import io.flowcut.activities.video.RgbImage;
@@ -16,7 +14,6 @@ import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
@@ -24,95 +21,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
-/** The part of the page's data that belongs to one video. */
-final class VideoSection {
-    /** Longer side of a picture on the page, in pixels. */
-    private static final int MAX_SIDE = 640;
+/** One video as JSON for the player: all at once in the report, and frame by frame in a review. Thread-safe. */
+public final class VideoSection {
     /** Pictures that are packed while the next one is read: nothing else is at work when the page is written. */
     private static final int AHEAD = 3;
 
     /** A track's mask on a frame. */
     private record Overlay(int track, TrackMask mask) {}
 
-    private final JsonGenerator out;
     private final VideoInfo info;
     private final List<Integer> shots;
-    private final VideoTracks tracks;
+    private final List<Track> tracks;
     private final Map<Integer, String> classes = new HashMap<>();
-    private final FrameSource frames;
+    private final Map<Integer, List<Overlay>> overlays = new HashMap<>();
     private final View view;
-    private final int pictures;
     private final int width;
     private final int height;
 
-    VideoSection(
-            JsonGenerator out,
-            VideoResult video,
-            VideoTracks tracks,
-            Corrections corrections,
-            FrameSource frames,
-            View view,
-            int pictures) {
+    /**
+     * @param tracks with the corrections applied
+     * @param view belongs to this from now on
+     * @param side longer side of an image on the page, in pixels
+     */
+    public VideoSection(VideoResult video, List<Track> tracks, Corrections corrections, View view, int side) {
         this.view = view;
-        this.out = out;
         this.info = video.info();
         this.shots = video.shots();
         this.tracks = tracks;
         corrections.tracks().forEach(checked -> classes.put(checked.track().id(), checked.category()));
-        this.frames = frames;
-        this.pictures = pictures;
-        double scale = Math.min(1, (double) MAX_SIDE / Math.max(info.width(), info.height()));
+        for (int t = 0; t < tracks.size(); t++) {
+            for (TrackMask mask : tracks.get(t).masks()) {
+                overlays.computeIfAbsent(mask.frame(), frame -> new ArrayList<>())
+                        .add(new Overlay(t, mask));
+            }
+        }
+        double scale = Math.min(1, (double) side / Math.max(info.width(), info.height()));
         this.width = Math.max(1, (int) Math.round(info.width() * scale));
         this.height = Math.max(1, (int) Math.round(info.height() * scale));
     }
 
-    void write() throws IOException {
+    /** Writes an object with the facts and some frames, which are spread evenly over the video. */
+    void write(JsonGenerator out, FrameSource frames, int pictures) throws IOException {
         out.writeStartObject();
-        out.writeStringField("id", info.source().videoId());
-        out.writeNumberField("width", width);
-        out.writeNumberField("height", height);
-        out.writeNumberField("sourceWidth", info.width());
-        out.writeNumberField("sourceHeight", info.height());
-        out.writeNumberField("totalFrames", info.frames());
-        out.writeObjectField("footage", info.footage());
-        out.writeArrayFieldStart("shots");
-        for (int first : shots) {
-            out.writeNumber(first);
-        }
-        out.writeEndArray();
-        writeTracks();
-        writeFrames();
-        out.writeEndObject();
-    }
-
-    private void writeTracks() throws IOException {
-        out.writeArrayFieldStart("tracks");
-        for (Track track : tracks.tracks()) {
-            out.writeStartObject();
-            out.writeNumberField("id", track.id());
-            out.writeNumberField("score", rounded(track.score()));
-            if (classes.containsKey(track.id())) {
-                out.writeStringField("checked", classes.get(track.id()));
-            }
-            if (track.named() != null) {
-                out.writeObjectField("named", track.named());
-            }
-            out.writeArrayFieldStart("seen");
-            for (TrackMask mask : track.masks()) {
-                out.writeStartArray();
-                out.writeNumber(mask.frame());
-                out.writeNumber(rounded(mask.score()));
-                out.writeEndArray();
-            }
-            out.writeEndArray();
-            out.writeEndObject();
-        }
-        out.writeEndArray();
-    }
-
-    private void writeFrames() throws IOException {
-        List<List<Overlay>> overlays = overlaysByFrame();
+        writeFacts(out);
         int shown = Math.min(pictures, info.labelled().count());
         out.writeArrayFieldStart("frames");
         Deque<CompletableFuture<String>> ahead = new ArrayDeque<>();
@@ -122,71 +75,97 @@ final class VideoSection {
                 ahead.addLast(CompletableFuture.supplyAsync(() -> picture(next)));
             }
             int frame = frame(i, shown);
-            out.writeStartObject();
-            out.writeNumberField("index", frame);
-            out.writeStringField("name", frames.name(frame));
-            out.writeStringField("image", ahead.removeFirst().join());
-            Optional<Rle> lookedAt = view.lookedAt(frame);
-            if (lookedAt.isPresent()) {
-                out.writeFieldName("lookedAt");
-                writeRuns(lookedAt.get().decode());
-            }
-            out.writeArrayFieldStart("masks");
-            for (Overlay overlay : overlays.get(frame)) {
-                out.writeStartArray();
-                out.writeNumber(overlay.track());
-                writeRuns(overlay.mask().mask().decode());
-                out.writeEndArray();
-            }
-            out.writeEndArray();
-            out.writeEndObject();
+            writeFrame(out, frame, frames.name(frame), ahead.removeFirst().join());
         }
         out.writeEndArray();
+        out.writeEndObject();
+    }
+
+    /** Writes the fields that describe the video and its tracks. */
+    public void writeFacts(JsonGenerator out) throws IOException {
+        out.writeStringField("id", info.source().videoId());
+        out.writeNumberField("width", width);
+        out.writeNumberField("height", height);
+        out.writeNumberField("sourceWidth", info.width());
+        out.writeNumberField("sourceHeight", info.height());
+        out.writeNumberField("totalFrames", info.frames());
+        out.writeObjectField("footage", info.footage());
+        out.writeObjectField("shots", shots);
+        out.writeArrayFieldStart("tracks");
+        for (Track track : tracks) {
+            writeTrack(out, track);
+        }
+        out.writeEndArray();
+    }
+
+    private void writeTrack(JsonGenerator out, Track track) throws IOException {
+        out.writeStartObject();
+        out.writeNumberField("id", track.id());
+        out.writeNumberField("score", rounded(track.score()));
+        if (classes.containsKey(track.id())) {
+            out.writeStringField("checked", classes.get(track.id()));
+        }
+        if (track.named() != null) {
+            out.writeObjectField("named", track.named());
+        }
+        out.writeArrayFieldStart("seen");
+        for (TrackMask mask : track.masks()) {
+            out.writeStartArray();
+            out.writeNumber(mask.frame());
+            out.writeNumber(rounded(mask.score()));
+            out.writeEndArray();
+        }
+        out.writeEndArray();
+        out.writeEndObject();
+    }
+
+    /** Writes an object with the image and the masks of one frame. */
+    public void writeFrame(JsonGenerator out, FrameSource frames, int frame) throws IOException {
+        writeFrame(out, frame, frames.name(frame), picture(frames.read(frame)));
+    }
+
+    private void writeFrame(JsonGenerator out, int frame, String name, String picture) throws IOException {
+        out.writeStartObject();
+        out.writeNumberField("index", frame);
+        out.writeStringField("name", name);
+        out.writeStringField("image", picture);
+        Optional<Rle> lookedAt = lookedAt(frame);
+        if (lookedAt.isPresent()) {
+            out.writeObjectField("lookedAt", runs(lookedAt.get()));
+        }
+        out.writeArrayFieldStart("masks");
+        for (Overlay overlay : overlays.getOrDefault(frame, List.of())) {
+            out.writeStartArray();
+            out.writeNumber(overlay.track());
+            out.writeObject(runs(overlay.mask().mask()));
+            out.writeEndArray();
+        }
+        out.writeEndArray();
+        out.writeEndObject();
+    }
+
+    private synchronized Optional<Rle> lookedAt(int frame) {
+        return view.lookedAt(frame);
     }
 
     private int frame(int picture, int shown) {
         return info.labelled().frame((int) ((long) picture * info.labelled().count() / shown));
     }
 
-    private List<List<Overlay>> overlaysByFrame() {
-        List<List<Overlay>> byFrame = new ArrayList<>();
-        for (int i = 0; i < info.frames(); i++) {
-            byFrame.add(new ArrayList<>());
-        }
-        for (int t = 0; t < tracks.tracks().size(); t++) {
-            for (TrackMask mask : tracks.tracks().get(t).masks()) {
-                byFrame.get(mask.frame()).add(new Overlay(t, mask));
-            }
-        }
-        return byFrame;
-    }
-
-    /** Run lengths in row order at the size of the picture, outside first. */
-    private void writeRuns(BinaryMask mask) throws IOException {
-        out.writeStartArray();
+    /** Run lengths in row order at the size of the images, outside first. */
+    public int[] runs(Rle mask) {
+        byte[] pixels = mask.resized(width, height).decode().pixels();
+        IntStream.Builder runs = IntStream.builder();
         int value = 0;
-        int length = 0;
-        int[] columns = new int[width];
-        Arrays.setAll(columns, x -> centre(x, width, mask.width()));
-        for (int y = 0; y < height; y++) {
-            int row = centre(y, height, mask.height()) * mask.width();
-            for (int x = 0; x < width; x++) {
-                int pixel = mask.pixels()[row + columns[x]];
-                if (pixel != value) {
-                    out.writeNumber(length);
-                    value = pixel;
-                    length = 0;
-                }
-                length++;
+        int start = 0;
+        for (int i = 0; i < pixels.length; i++) {
+            if (pixels[i] != value) {
+                runs.add(i - start);
+                value = pixels[i];
+                start = i;
             }
         }
-        out.writeNumber(length);
-        out.writeEndArray();
-    }
-
-    /** The source pixel under the centre of pixel {@code at}. */
-    private static int centre(int at, int size, int sourceSize) {
-        return (int) ((at + 0.5) * sourceSize / size);
+        return runs.add(pixels.length - start).build().toArray();
     }
 
     private String picture(RgbImage frame) {

@@ -11,6 +11,7 @@ import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -69,13 +70,21 @@ final class RunFolder implements AutoCloseable {
         if (Files.exists(local) && !Files.isDirectory(local)) {
             throw FlowCutException.storage(out, "is a file, not a folder", null);
         }
-        Location root = given.path().isPresent() ? Location.of(local) : given;
+        Location root = root(out);
         try {
             Files.createDirectories(local.resolve(OutputNames.OWN));
             return new RunFolder(root, local, lock(local.resolve(OutputNames.LOCK), out));
         } catch (IOException e) {
             throw FlowCutException.storage(out, "cannot be written: " + e.getMessage(), e);
         }
+    }
+
+    /** Where the outputs lie. */
+    static Location root(String out) {
+        Location given = Location.of(out);
+        return given.path()
+                .map(path -> Location.of(path.toAbsolutePath().normalize()))
+                .orElse(given);
     }
 
     private static FileChannel lock(Path file, String out) throws IOException {
@@ -88,7 +97,14 @@ final class RunFolder implements AutoCloseable {
             // Held by another run in this process.
         }
         channel.close();
-        throw FlowCutException.storage(out, "another run is at work in this folder", null);
+        throw new InUse(out);
+    }
+
+    /** Another run of this machine has the folder. */
+    static final class InUse extends FlowCutException {
+        InUse(String out) {
+            super(ErrorType.STORAGE, out + ": another run is at work in this folder");
+        }
     }
 
     String uri() {

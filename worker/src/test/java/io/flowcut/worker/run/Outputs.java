@@ -30,7 +30,7 @@ public final class Outputs {
     private Outputs() {}
 
     /** What a run left behind. */
-    record Run(int exitCode, String out, String err) {
+    public record Run(int exitCode, String out, String err) {
         /** The last line of standard output. */
         JsonNode json() throws IOException {
             return new ObjectMapper().readTree(out.strip().lines().reduce("", (first, second) -> second));
@@ -43,12 +43,12 @@ public final class Outputs {
     }
 
     /** The same, on disks or in S3. */
-    static Run label(String input, String out, String... more) {
+    public static Run label(String input, String out, String... more) {
         return run(labelArguments(input, out, more));
     }
 
     /** Any command. */
-    static Run run(List<String> arguments) {
+    public static Run run(List<String> arguments) {
         StringWriter standard = new StringWriter();
         StringWriter error = new StringWriter();
         int exitCode = new FlowCut(

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The program in a process of its own, with this test's classes; what it prints goes to files. */
-final class ProgramProcess implements AutoCloseable {
+public final class ProgramProcess implements AutoCloseable {
     private final Process process;
     private final Path out;
     private final Path err;
@@ -24,7 +24,8 @@ final class ProgramProcess implements AutoCloseable {
         this.err = err;
     }
 
-    static ProgramProcess start(Path logs, String name, Map<String, String> environment, List<String> arguments) {
+    public static ProgramProcess start(
+            Path logs, String name, Map<String, String> environment, List<String> arguments) {
         return start("io.flowcut.worker.FlowCut", logs, name, environment, arguments);
     }
 
@@ -56,7 +57,7 @@ final class ProgramProcess implements AutoCloseable {
     }
 
     /** Waits until standard output holds this text. */
-    ProgramProcess await(String text) throws InterruptedException {
+    public ProgramProcess await(String text) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
         while (!out().contains(text)) {
             assertThat(process.isAlive()).as(() -> "ended early: " + err()).isTrue();
@@ -80,11 +81,11 @@ final class ProgramProcess implements AutoCloseable {
         }
     }
 
-    String out() {
+    public String out() {
         return read(out);
     }
 
-    String err() {
+    public String err() {
         return read(err);
     }
 
@@ -124,12 +125,12 @@ final class ProgramProcess implements AutoCloseable {
     }
 
     /** As kill -9 does. */
-    void kill() throws InterruptedException {
+    public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
 
     /** Sends SIGTERM and waits for the end; returns the exit code. */
-    int terminate(long seconds) throws InterruptedException {
+    public int terminate(long seconds) throws InterruptedException {
         process.destroy();
         return waitFor(seconds);
     }

@@ -14,7 +14,6 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,12 +50,7 @@ record CorrectionFile(
     }
 
     CorrectionFile(Video video, Corrections corrections) {
-        this(
-                video,
-                corrections.tracks(),
-                corrections.removed(),
-                new TreeSet<>(corrections.left()),
-                corrections.edges());
+        this(video, corrections.tracks(), corrections.removed(), corrections.left(), corrections.edges());
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -52,6 +53,15 @@ public record Corrections(
             layers = layers == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(layers));
         }
 
+        /** Masks that a person checked have the score 1. */
+        static CheckedTrack of(
+                int id, NavigableMap<Integer, Rle> masks, String category, Map<Integer, Integer> layers) {
+            List<TrackMask> sure = masks.entrySet().stream()
+                    .map(mask -> new TrackMask(mask.getKey(), mask.getValue(), 1))
+                    .toList();
+            return new CheckedTrack(new Track(id, 1, sure), category, layers);
+        }
+
         /** A track on layer 0. */
         public CheckedTrack(Track track, String category) {
             this(track, category, Map.of());
@@ -60,6 +70,8 @@ public record Corrections(
 
     public Corrections {
         tracks = distinct(tracks);
+        // Equal corrections are the same JSON.
+        left = Collections.unmodifiableSet(new TreeSet<>(left));
         // JSON of videos that were labelled whole has none.
         edges = edges == null ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(edges));
     }
@@ -140,7 +152,7 @@ public record Corrections(
     }
 
     /** A person's name always wins. Where they gave none, the track has the class that was found for the same object. */
-    private static Track named(CheckedTrack checked, List<Track> found) {
+    static Track named(CheckedTrack checked, List<Track> found) {
         Track track = checked.track();
         TrackClass named = checked.category().equals(OBJECT)
                 ? found.stream()
@@ -218,6 +230,10 @@ public record Corrections(
 
     /** Whether two tracks are one object: they share half the frames of the shorter one, and match there. */
     private static boolean isSame(List<TrackMask> some, List<TrackMask> others) {
+        // Most tracks of a long video never meet.
+        if (endsBefore(some, others) || endsBefore(others, some)) {
+            return false;
+        }
         Map<Integer, Rle> byFrame = Pieces.byFrame(others);
         double sum = 0;
         int shared = 0;
@@ -229,6 +245,21 @@ public record Corrections(
             }
         }
         return 2 * shared >= Math.min(some.size(), others.size()) && sum >= Pieces.SAME_OBJECT * shared;
+    }
+
+    private static boolean endsBefore(List<TrackMask> some, List<TrackMask> others) {
+        return some.isEmpty()
+                || others.isEmpty()
+                || some.get(some.size() - 1).frame() < others.get(0).frame();
+    }
+
+    /** Takes the lowest number that no track has. */
+    static int free(Set<Integer> ids) {
+        int id = 1;
+        while (!ids.add(id)) {
+            id++;
+        }
+        return id;
     }
 
     static String digest(Track track) {

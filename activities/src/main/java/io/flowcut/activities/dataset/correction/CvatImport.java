@@ -170,8 +170,8 @@ public final class CvatImport {
                 deleted += before.isPresent() ? 1 : 0;
                 continue;
             }
-            int id = before.map(Track::id).orElseGet(() -> free(ids));
-            CheckedTrack now = new CheckedTrack(checked(id, match.masks()), category, layers);
+            int id = before.map(Track::id).orElseGet(() -> Corrections.free(ids));
+            CheckedTrack now = CheckedTrack.of(id, match.masks(), category, layers);
             checked.add(now);
             added += before.isEmpty() ? 1 : 0;
             corrected += before.isPresent() && earlierCheck.filter(now::equals).isEmpty() ? 1 : 0;
@@ -214,24 +214,6 @@ public final class CvatImport {
     /** The class that a label stands for. */
     static String category(String label) {
         return label.equals(CHECK) ? Corrections.OBJECT : label;
-    }
-
-    private static int free(Set<Integer> ids) {
-        int id = 1;
-        while (!ids.add(id)) {
-            id++;
-        }
-        return id;
-    }
-
-    /** People are sure of what they checked. */
-    private static Track checked(int id, NavigableMap<Integer, Rle> masks) {
-        return new Track(
-                id,
-                1,
-                masks.entrySet().stream()
-                        .map(mask -> new TrackMask(mask.getKey(), mask.getValue(), 1))
-                        .toList());
     }
 
     private static boolean isSame(Track track, NavigableMap<Integer, Rle> masks) {

@@ -56,7 +56,13 @@ public final class DoubtfulTracks {
         return worst.stream().sorted(order.reversed()).toList();
     }
 
-    private static Doubt judge(LabelledVideo video, int[] labelled, LabelledTrack track, List<Integer> shots) {
+    /**
+     * How doubtful one track is.
+     *
+     * @param labelled the frames of the video that have labels
+     * @param shots the first frame of each of its shots
+     */
+    public static Doubt judge(LabelledVideo video, int[] labelled, LabelledTrack track, List<Integer> shots) {
         List<TrackMask> masks = track.masks();
         TrackMask first = masks.get(0);
         TrackMask last = masks.get(masks.size() - 1);

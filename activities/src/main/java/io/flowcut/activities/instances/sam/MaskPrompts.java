@@ -58,7 +58,7 @@ final class MaskPrompts {
     }
 
     /** The deepest point first. Each one clears about its share of the mask, so that they cover it evenly. */
-    private static List<float[]> points(BinaryMask mask, PlaneFilter filter) {
+    static List<float[]> points(BinaryMask mask, PlaneFilter filter) {
         int side = mask.width();
         float[] depth = filter.depth(mask.pixels(), side, side);
         double reach = Math.max(3, 0.9 * Math.sqrt(mask.area() / (double) POINTS));

@@ -38,12 +38,14 @@ final class ObjectTracker {
 
     private final Segmenter segmenter;
     private final Crops crops;
+    private final ObjectSearch search;
     private final Shot shot;
     private final NavigableSet<Integer> keys = new TreeSet<>();
 
     ObjectTracker(Segmenter segmenter, Crops crops, Shot shot) {
         this.segmenter = segmenter;
         this.crops = crops;
+        search = new ObjectSearch(segmenter, crops);
         this.shot = shot;
         int frames = shot.pictures().size();
         // Counted in the video, so that the frames with objectness are among them.
@@ -85,7 +87,7 @@ final class ObjectTracker {
             SamMask first = object.seed();
             if (!crops.showsWell(first.crop(), first.mask().box())) {
                 // The crop was chosen for the prompt, which may be a small piece of the object.
-                object.add(find(crops.of(first.frame(), first.mask().box()), object, List.of()));
+                object.add(search.find(crops.of(first.frame(), first.mask().box()), first, List.of()));
             }
             follow(object, keys.tailSet(object.seed().frame(), false), prompts);
             follow(object, keys.headSet(object.seed().frame(), false).descendingSet(), prompts);
@@ -136,24 +138,13 @@ final class ObjectTracker {
                     .reduce(Box::with)
                     .map(expected -> crops.of(frame, expected))
                     .orElseGet(() -> crops.whole(frame));
-            SamMask drawn = find(crop, object, List.of(recent));
+            SamMask drawn = search.find(crop, object.seed(), List.of(recent));
             object.add(drawn);
             missed = drawn.isSeen() ? 0 : missed + 1;
             if (drawn.isSeen()) {
                 recent = drawn;
             }
         }
-    }
-
-    /** Looks a second time where the object is not as it was expected. */
-    private SamMask find(Crop crop, TrackedObject object, List<SamMask> recent) {
-        SamMask first = track(crop, object, recent);
-        if (first.isSeen() && crops.showsWell(crop, first.mask().box())) {
-            return first;
-        }
-        Crop better = first.isSeen() ? crops.of(crop.frame(), first.mask().box()) : crops.whole(crop.frame());
-        SamMask second = better.equals(crop) ? first : track(better, object, recent);
-        return second.isSeen() ? second : first;
     }
 
     /**
@@ -166,11 +157,7 @@ final class ObjectTracker {
                 .map(drawn -> drawn.mask().box())
                 .reduce(Box::with)
                 .orElseThrow();
-        object.add(track(crops.of(frame, expected), object, around));
-    }
-
-    private SamMask track(Crop crop, TrackedObject object, List<SamMask> recent) {
-        return crops.mask(crop, segmenter.follow(crop, object.seed(), recent));
+        object.add(search.in(crops.of(frame, expected), object.seed(), around));
     }
 
     /**

@@ -5,7 +5,6 @@ import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.sam2.Sam;
-import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 
@@ -20,10 +19,7 @@ public final class SamRefiner implements AutoCloseable {
      * @param flow closed with this
      */
     public SamRefiner(ModelRuntime runtime, String name, FlowEstimator flow) {
-        model = runtime.open(
-                name,
-                ModelCard.Kind.OUTLINE,
-                (folder, placement) -> Sam.load(placement.newManager(), folder.modelFile()));
+        model = SamSegmenter.open(runtime, name);
         this.flow = flow;
     }
 
@@ -44,7 +40,8 @@ public final class SamRefiner implements AutoCloseable {
      * @return the masks of each frame
      */
     public List<List<FrameMask>> process(Shot shot, Runnable alive) {
-        return new ShotMasks(shot, new SamSegmenter(model, shot.pictures(), alive), flow).process();
+        Segmenter segmenter = new SamSegmenter(model, shot.pictures()::get, SamSegmenter.KEPT_BYTES, alive);
+        return new ShotMasks(shot, segmenter, flow).process();
     }
 
     @Override

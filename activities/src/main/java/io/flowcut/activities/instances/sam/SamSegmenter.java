@@ -6,15 +6,18 @@ import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.sam2.ImageEmbedding;
 import io.flowcut.activities.models.sam2.Memory;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.video.RgbImage;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** Puts the questions about a shot to SAM 2.1. Not thread-safe. */
 final class SamSegmenter implements Segmenter {
@@ -28,7 +31,7 @@ final class SamSegmenter implements Segmenter {
     private static final long MEMORIES_BYTES = 50L << 20;
 
     private final Model<Sam> model;
-    private final List<RgbImage> frames;
+    private final IntFunction<RgbImage> frames;
     private final Runnable alive;
     private final ImageTensor tensors;
     private final int side;
@@ -37,22 +40,31 @@ final class SamSegmenter implements Segmenter {
 
     /**
      * @param model stays open
+     * @param keptBytes at most {@link #KEPT_BYTES}
      * @param alive run before each question; may throw to end the work
      */
-    SamSegmenter(Model<Sam> model, List<RgbImage> frames, Runnable alive) {
+    SamSegmenter(Model<Sam> model, IntFunction<RgbImage> frames, long keptBytes, Runnable alive) {
         this.model = model;
         this.frames = frames;
         this.alive = alive;
         tensors = new ImageTensor(model.card().input());
         side = model.run("loading", Sam::side);
         seen = Caffeine.newBuilder()
-                .maximumSize(KEPT_BYTES / (BYTES_PER_PIXEL * side * side))
+                .maximumSize(keptBytes / (BYTES_PER_PIXEL * side * side))
                 .executor(Runnable::run)
                 .build();
         memories = Caffeine.newBuilder()
                 .maximumSize(MEMORIES_BYTES / side / side)
                 .executor(Runnable::run)
                 .build();
+    }
+
+    /** @param name of a model in the cache, or its folder */
+    static Model<Sam> open(ModelRuntime runtime, String name) {
+        return runtime.open(
+                name,
+                ModelCard.Kind.OUTLINE,
+                (folder, placement) -> Sam.load(placement.newManager(), folder.modelFile()));
     }
 
     @Override
@@ -89,7 +101,7 @@ final class SamSegmenter implements Segmenter {
 
     private ImageEmbedding see(Crop crop) {
         return seen.get(crop, key -> {
-            RgbImage frame = frames.get(crop.frame());
+            RgbImage frame = frames.apply(crop.frame());
             Box box = crop.box();
             RgbImage part = new RgbImage(box.width(), box.height(), box.cut(frame.pixels(), frame.width(), 3));
             Tensor stretched = tensors.of(List.of(part), side, side);

@@ -1,0 +1,183 @@
+package io.flowcut.activities.instances.sam;
+
+import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Proposal;
+import io.flowcut.activities.video.PlaneFilter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/** Chooses among SAM's answers to the clicks in one frame. Not thread-safe. */
+final class ClickChoice {
+    /** Points of a mask that is mended which join the clicks. Each is also asked alone, since some lie on what is to go. */
+    private static final int ANCHORS = 4;
+
+    /** From this IoU on, two answers are no alternatives. */
+    private static final double ALIKE = 0.85;
+
+    private static final int ALTERNATIVES = 3;
+
+    private final Segmenter segmenter;
+    private final Crops crops;
+    private final Box whole;
+
+    /**
+     * @param mask at the size of the logits
+     * @param missed clicks that it contradicts
+     */
+    private record Answer(Proposal proposal, Rle mask, long missed) {}
+
+    /** A place in pixels of the image that SAM sees. */
+    private record Point(float x, float y, boolean on) {}
+
+    ClickChoice(Segmenter segmenter, Crops crops, int width, int height) {
+        this.segmenter = segmenter;
+        this.crops = crops;
+        whole = new Box(0, 0, width, height);
+    }
+
+    /** Lets SAM encode what the first click will need. */
+    void prepare(int frame, Optional<Rle> earlier) {
+        segmenter.propose(crop(frame, earlier, List.of()), Prompt.point(0, 0));
+    }
+
+    /**
+     * The object that clicks mean.
+     *
+     * @param earlier the mask that they mend, which is not empty
+     * @param choice 0 for the likeliest answer, then its alternatives in turn
+     */
+    Optional<SamMask> first(int frame, List<Click> clicks, Optional<Rle> earlier, int choice) {
+        Crop crop = crop(frame, earlier, clicks);
+        // SAM is often surest of a part, such as a shirt, but people click on whole objects.
+        ToDoubleFunction<Answer> weight = earlier.map(mask -> likeness(crop, mask))
+                .orElse(answer ->
+                        answer.mask().area() * Math.pow(answer.proposal().score(), 10));
+        List<Answer> answers = answers(crop, clicks, earlier, weight);
+        return answers.isEmpty() ? Optional.empty() : mask(crop, answers.get(Math.floorMod(choice, answers.size())));
+    }
+
+    /** Whether a mask is small in its crop, or cut off by it. */
+    boolean isRough(SamMask mask) {
+        return !crops.showsWell(mask.crop(), mask.mask().box());
+    }
+
+    /** The same object in a crop of its own, which SAM has to encode first. */
+    SamMask closer(SamMask rough, List<Click> clicks, Optional<Rle> earlier) {
+        Crop better = crop(rough.frame(), Optional.of(rough.mask()), clicks);
+        return answers(better, clicks, earlier, likeness(better, rough.mask())).stream()
+                .findFirst()
+                .flatMap(answer -> mask(better, answer))
+                .orElse(rough);
+    }
+
+    private Optional<SamMask> mask(Crop crop, Answer answer) {
+        return Optional.of(crops.mask(crop, answer.proposal())).filter(SamMask::isSeen);
+    }
+
+    private Crop crop(int frame, Optional<Rle> object, List<Click> clicks) {
+        return object.map(
+                        mask -> crops.of(frame, clicks.stream().map(this::pixel).reduce(mask.box(), Box::with)))
+                .orElseGet(() -> crops.whole(frame));
+    }
+
+    private Box pixel(Click click) {
+        return new Box((int) (click.x() * (whole.width() - 1)), (int) (click.y() * (whole.height() - 1)), 1, 1);
+    }
+
+    private ToDoubleFunction<Answer> likeness(Crop crop, Rle mask) {
+        Rle seen = within(crop, mask);
+        return answer -> answer.mask().iou(seen) * Math.pow(answer.proposal().score(), 4);
+    }
+
+    /** A mask of the frame at the size of the logits of a crop. */
+    private Rle within(Crop crop, Rle mask) {
+        return Rle.encode(mask.decode().cut(crop.box())).resized(segmenter.logits(), segmenter.logits());
+    }
+
+    /** Answers that differ from each other, those that obey the clicks first. */
+    private List<Answer> answers(
+            Crop crop, List<Click> clicks, Optional<Rle> earlier, ToDoubleFunction<Answer> weight) {
+        List<Point> points = clicks.stream().map(click -> point(crop, click)).toList();
+        List<Answer> distinct = new ArrayList<>();
+        prompts(points, earlier.map(mask -> anchors(crop, mask)).orElse(List.of())).stream()
+                .flatMap(prompt -> segmenter.propose(crop, prompt(prompt)).stream())
+                .map(proposal -> answer(proposal, points))
+                .filter(answer ->
+                        answer.proposal().presence() > 0 && answer.mask().area() > 0)
+                .sorted(Comparator.comparingLong(Answer::missed)
+                        .thenComparing(Comparator.comparingDouble(weight).reversed()))
+                .forEachOrdered(answer -> {
+                    if (distinct.size() < ALTERNATIVES
+                            && distinct.stream().allMatch(other -> other.mask().iou(answer.mask()) < ALIKE)) {
+                        distinct.add(answer);
+                    }
+                });
+        return distinct;
+    }
+
+    private static List<List<Point>> prompts(List<Point> clicks, List<Point> anchors) {
+        List<List<Point>> added = new ArrayList<>();
+        if (clicks.stream().anyMatch(Point::on)) {
+            added.add(List.of());
+        }
+        anchors.forEach(anchor -> added.add(List.of(anchor)));
+        if (anchors.size() > 1 && clicks.stream().allMatch(Point::on)) {
+            added.add(anchors);
+        }
+        return added.stream()
+                .map(more -> Stream.concat(more.stream(), clicks.stream()).toList())
+                .toList();
+    }
+
+    private List<Point> anchors(Crop crop, Rle mask) {
+        try (PlaneFilter filter = new PlaneFilter()) {
+            return MaskPrompts.points(within(crop, mask).decode(), filter).stream()
+                    .limit(ANCHORS)
+                    .map(point -> new Point(point[0], point[1], true))
+                    .toList();
+        }
+    }
+
+    private Point point(Crop crop, Click click) {
+        Box at = pixel(click);
+        Box box = crop.box();
+        int side = 4 * segmenter.logits();
+        return new Point(
+                side * (at.left() + 0.5f - box.left()) / box.width(),
+                side * (at.top() + 0.5f - box.top()) / box.height(),
+                click.on());
+    }
+
+    private static Prompt prompt(List<Point> points) {
+        float[] places = new float[2 * points.size()];
+        int[] labels = new int[points.size()];
+        for (int i = 0; i < labels.length; i++) {
+            places[2 * i] = points.get(i).x();
+            places[2 * i + 1] = points.get(i).y();
+            labels[i] = points.get(i).on() ? Prompt.ON : Prompt.OFF;
+        }
+        return new Prompt(places, labels);
+    }
+
+    /** The row or column of the logits that has a place. */
+    private static int cell(float place) {
+        return (int) (place / 4);
+    }
+
+    private Answer answer(Proposal proposal, List<Point> clicks) {
+        int side = segmenter.logits();
+        float[] logits = proposal.logits();
+        BinaryMask mask = BinaryMask.where(side, side, new Box(0, 0, side, side), pixel -> logits[pixel] > 0);
+        long missed = clicks.stream()
+                .filter(click -> (logits[cell(click.y()) * side + cell(click.x())] > 0) != click.on())
+                .count();
+        return new Answer(proposal, Rle.encode(mask), missed);
+    }
+}

@@ -1,0 +1,78 @@
+package io.flowcut.activities.instances.sam;
+
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.activities.video.RgbImage;
+import io.flowcut.workflows.video.FrameRange;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+
+/** Turns a person's clicks in one video into masks and tracks, with SAM 2.1. Masks have the size of its images. Not thread-safe. */
+public final class ClickTracker implements AutoCloseable {
+    /** Memory for encoded crops: those of the frame that is clicked in, and of the last ones that were tracked. */
+    private static final long KEPT_BYTES = 80L << 20;
+
+    private final Model<Sam> model;
+    private final ClickChoice choice;
+    private final ObjectSearch search;
+    private final int width;
+    private final int height;
+
+    /**
+     * What a person did in one frame.
+     *
+     * @param earlier the mask that the clicks mend, at any size; empty for a new object
+     * @param choice 0 for SAM's likeliest answer, then its alternatives in turn
+     */
+    public record Clicks(int frame, List<Click> points, Optional<Rle> earlier, int choice) {}
+
+    /** @param rough whether a closer look, which takes about a second, would give a finer mask */
+    public record Answer(Rle mask, boolean rough) {}
+
+    /**
+     * @param name of the model in the cache, or its folder
+     * @param frames the images of the video, all of the size given
+     */
+    public ClickTracker(ModelRuntime runtime, String name, IntFunction<RgbImage> frames, int width, int height) {
+        this.width = width;
+        this.height = height;
+        model = SamSegmenter.open(runtime, name);
+        Segmenter segmenter = new SamSegmenter(model, frames, KEPT_BYTES, () -> {});
+        Crops crops = new Crops(width, height);
+        choice = new ClickChoice(segmenter, crops, width, height);
+        search = new ObjectSearch(segmenter, crops);
+    }
+
+    /**
+     * The mask that clicks mean; empty where SAM sees no object. Before the first click, it encodes the frame so that the click is quick.
+     *
+     * @param quick whether a rough mask will do
+     */
+    public Optional<Answer> mask(Clicks clicks, boolean quick) {
+        return seed(clicks, quick).map(seed -> new Answer(seed.mask(), quick && choice.isRough(seed)));
+    }
+
+    /** Begins to carry that mask through a range, which has the frame of the clicks. */
+    public Optional<Propagation> propagate(Clicks clicks, FrameRange range) {
+        return seed(clicks, false).map(seed -> new Propagation(search, seed, range));
+    }
+
+    private Optional<SamMask> seed(Clicks clicks, boolean quick) {
+        Optional<Rle> earlier =
+                clicks.earlier().map(mask -> mask.resized(width, height)).filter(mask -> mask.area() > 0);
+        if (clicks.points().isEmpty()) {
+            choice.prepare(clicks.frame(), earlier);
+            return Optional.empty();
+        }
+        return choice.first(clicks.frame(), clicks.points(), earlier, clicks.choice())
+                .map(mask -> quick || !choice.isRough(mask) ? mask : choice.closer(mask, clicks.points(), earlier));
+    }
+
+    @Override
+    public void close() {
+        model.close();
+    }
+}

@@ -1,0 +1,115 @@
+package io.flowcut.activities.dataset.correction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.flowcut.activities.dataset.correction.Corrections.CheckedTrack;
+import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackClass;
+import io.flowcut.activities.matching.TrackMask;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class TrackEditsTest {
+    private static Rle square(int left) {
+        return Rle.encode(BinaryMask.where(64, 16, new Box(left, 2, 10, 10), pixel -> true));
+    }
+
+    private static Track track(int id, int left, int first, int end) {
+        return new Track(
+                id,
+                0.5,
+                IntStream.range(first, end)
+                        .mapToObj(frame -> new TrackMask(frame, square(left), 0.5))
+                        .toList());
+    }
+
+    private static Corrections edit(List<Track> found, Corrections earlier, Consumer<TrackEdits> edit) {
+        TrackEdits edits = new TrackEdits(found, earlier);
+        edit.accept(edits);
+        return edits.corrections();
+    }
+
+    private static List<Integer> frames(Track track) {
+        return track.masks().stream().map(TrackMask::frame).toList();
+    }
+
+    @Test
+    void aDeletedTrackTakesNoOverlappingOneAlong() {
+        List<Track> found = List.of(track(1, 0, 0, 6), track(2, 1, 0, 6));
+        assertThat(edit(found, Corrections.NONE, edits -> edits.delete(1)).apply(found))
+                .containsExactly(found.get(1));
+    }
+
+    @Test
+    void anAcceptedTrackCanBeDeletedLaterAndStaysAwayWhenItIsFoundALittleDifferently() {
+        List<Track> found = List.of(track(1, 0, 0, 6), track(2, 30, 0, 6));
+        Corrections accepted = edit(found, Corrections.NONE, edits -> edits.accept(1));
+        assertThat(accepted.apply(found)).extracting(Track::score).containsExactly(1.0, 0.5);
+
+        Corrections deleted = edit(found, accepted, edits -> edits.delete(1));
+        List<Track> again = List.of(track(1, 31, 0, 6), track(2, 1, 1, 6));
+        assertThat(deleted.apply(again)).containsExactly(again.get(0));
+    }
+
+    @Test
+    void joiningUnitesSharedFramesAndKeepsTheClassOfAPiece() {
+        Track named = new Track(2, 0.5, track(2, 30, 2, 5).masks(), new TrackClass("car", 0.7));
+        List<Track> found = List.of(track(1, 0, 0, 3), named);
+
+        List<Track> joined = edit(found, Corrections.NONE, edits -> edits.join(List.of(1, 2)))
+                .apply(found);
+
+        assertThat(joined).extracting(Track::id, Track::className).containsExactly(tuple(1, "car"));
+        assertThat(joined.get(0).masks())
+                .extracting(mask -> mask.mask().area())
+                .containsExactly(100L, 100L, 200L, 100L, 100L);
+    }
+
+    @Test
+    void splittingAndCuttingKeepTheLayersOfCvat() {
+        List<Track> found = List.of(track(1, 0, 0, 6));
+        Corrections layered = new Corrections(
+                List.of(new CheckedTrack(found.get(0), "dog", Map.of(1, 2, 4, 3))), List.of(), Set.of());
+
+        Corrections split = edit(found, layered, edits -> edits.split(1, 3));
+        Corrections cut = edit(found, split, edits -> edits.cut(2, 5, 9));
+
+        assertThat(cut.apply(found))
+                .extracting(TrackEditsTest::frames)
+                .containsExactly(List.of(0, 1, 2), List.of(3, 4));
+        assertThat(cut.tracks())
+                .extracting(CheckedTrack::category, CheckedTrack::layers)
+                .containsExactly(tuple("dog", Map.of(1, 2)), tuple("dog", Map.of(4, 3)));
+    }
+
+    @Test
+    void aDrawnObjectLeavesTheTrackBelowItAndMendingChangesOnlyItsFrames() {
+        List<Track> found = List.of(track(1, 0, 0, 3));
+        Rle nothing = square(0).without(square(0));
+        Corrections added = edit(found, Corrections.NONE, edits -> edits.add(Map.of(0, square(1), 1, square(1))));
+        assertThat(added.apply(found)).hasSize(2).startsWith(found.get(0));
+
+        Corrections mended = edit(found, added, edits -> edits.mend(1, Map.of(1, square(40), 2, nothing)));
+        assertThat(mended.apply(found).get(0).masks())
+                .extracting(TrackMask::mask)
+                .containsExactly(square(0), square(40));
+    }
+
+    @Test
+    void whatCannotBeDoneNamesTheTrack() {
+        TrackEdits edits = new TrackEdits(List.of(track(1, 0, 2, 5)), Corrections.NONE);
+        assertThatThrownBy(() -> edits.accept(7)).hasMessage("track 7: there is none");
+        assertThatThrownBy(() -> edits.split(1, 2)).hasMessageContaining("track 1: it is not seen on both sides");
+        assertThatThrownBy(() -> edits.cut(1, 0, 2)).hasMessage("track 1: it has no mask in these frames");
+        assertThatThrownBy(() -> edits.join(List.of(1, 1))).hasMessageContaining("two or more tracks");
+    }
+}

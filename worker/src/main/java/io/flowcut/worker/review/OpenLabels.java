@@ -1,0 +1,201 @@
+package io.flowcut.worker.review;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.dataset.Outcomes;
+import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.dataset.correction.Corrections;
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoResult;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The labels of an output folder with their corrections, as they are stored now. When somebody else changes them, they are read again.
+ * Thread-safe; whoever needs several calls to see the same state holds this object's monitor.
+ */
+final class OpenLabels {
+    /** Videos whose masks stay in memory, as long as there is room. */
+    private static final int OPEN = 4;
+
+    private final CorrectedOutput output;
+    private final Storage storage;
+    private final Cache<String, OpenVideo> open =
+            Caffeine.newBuilder().maximumSize(OPEN).softValues().build();
+
+    private Loaded loaded;
+
+    /** Counts changes, so that a page can ask for those after its own state. */
+    private long version = 1;
+
+    /**
+     * One reading of the folder.
+     *
+     * @param since the version at which it was read
+     * @param unread the videos without a card
+     */
+    private record Loaded(
+            Stamps stamps,
+            CorrectedOutput.Start start,
+            Map<String, VideoResult> videos,
+            CheckedTracks checked,
+            List<String> classes,
+            long since,
+            Map<String, Versioned> cards,
+            Set<String> unread) {}
+
+    private record Versioned(VideoCard card, long version) {}
+
+    /**
+     * What has changed after some version.
+     *
+     * @param whole whether the earlier cards are void
+     * @param unread videos whose cards are still to come
+     */
+    record Changes(long version, boolean whole, List<VideoCard> videos, int unread, List<String> classes) {}
+
+    /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
+    OpenLabels(CorrectedOutput output, Storage storage) {
+        this.output = output;
+        this.storage = storage;
+        loaded = load(output, storage, version);
+    }
+
+    private static Loaded load(CorrectedOutput output, Storage storage, long version) {
+        // Taken first, so that a change during the reading is noticed later.
+        Stamps stamps = new Stamps(storage.files(), output.root());
+        CorrectedOutput.Start start = output.start();
+        Map<String, VideoResult> videos = new LinkedHashMap<>();
+        new Outcomes(storage.artifacts())
+                .labelled(start.found())
+                .forEach(video -> videos.put(video.info().source().videoId(), video));
+        List<String> classes = videos.values().stream()
+                .flatMap(video -> video.naming().stream())
+                .findFirst()
+                .map(naming -> ClassDefinitions.read(storage.artifacts(), naming.classes())
+                        .names())
+                .orElse(List.of());
+        return new Loaded(
+                stamps,
+                start,
+                videos,
+                output.corrections(),
+                classes,
+                version,
+                new LinkedHashMap<>(),
+                new LinkedHashSet<>(videos.keySet()));
+    }
+
+    /** Reads the folder again if somebody else has changed it. */
+    synchronized void refresh() {
+        if (loaded.stamps().haveChanged()) {
+            loaded = load(output, storage, ++version);
+            open.invalidateAll();
+        }
+    }
+
+    synchronized CorrectedOutput.Start start() {
+        return loaded.start();
+    }
+
+    /** Those of the present reading; to be used under this object's monitor. */
+    synchronized Stamps stamps() {
+        return loaded.stamps();
+    }
+
+    /** The classes of the run, then those that people gave. */
+    synchronized List<String> classes() {
+        return Stream.concat(loaded.classes().stream(), loaded.checked().classes().stream())
+                .filter(name -> !name.equals(Corrections.OBJECT))
+                .distinct()
+                .toList();
+    }
+
+    /** Makes the card of one more video, without keeping requests waiting; false when all have one. */
+    boolean readNext() {
+        Loaded reading;
+        VideoResult video;
+        Corrections corrections;
+        synchronized (this) {
+            reading = loaded;
+            if (reading.unread().isEmpty()) {
+                return false;
+            }
+            video = result(reading.unread().iterator().next());
+            corrections = reading.checked().of(video.info());
+        }
+        VideoCard card = VideoCard.of(read(video, corrections));
+        synchronized (this) {
+            if (reading.unread().remove(card.id())) {
+                reading.cards().put(card.id(), new Versioned(card, ++version));
+            }
+        }
+        return true;
+    }
+
+    synchronized Changes after(long known) {
+        boolean whole = known < loaded.since();
+        List<VideoCard> changed = loaded.cards().values().stream()
+                .filter(card -> whole || card.version() > known)
+                .map(Versioned::card)
+                .toList();
+        return new Changes(version, whole, changed, loaded.unread().size(), classes());
+    }
+
+    synchronized VideoCard card(String id) {
+        return Optional.ofNullable(loaded.cards().get(id)).map(Versioned::card).orElseGet(() -> note(video(id)));
+    }
+
+    synchronized OpenVideo video(String id) {
+        VideoResult video = result(id);
+        return open.get(id, key -> read(video, loaded.checked().of(video.info())));
+    }
+
+    private VideoResult result(String id) {
+        return Optional.ofNullable(loaded.videos().get(id))
+                .orElseThrow(() -> FlowCutException.badInput(id, "the labels have no such video"));
+    }
+
+    private OpenVideo read(VideoResult video, Corrections corrections) {
+        List<Track> found = VideoTracks.read(storage.artifacts(), video).tracks();
+        return OpenVideo.of(video, found, corrections, storage.artifacts());
+    }
+
+    /** Stores the corrections of a video. They also hold for its copies. */
+    synchronized void save(OpenVideo video, Corrections corrections) {
+        CheckedTracks checked = loaded.checked();
+        checked.put(video.info(), corrections);
+        Corrections stored = checked.of(video.info());
+        // If the writing fails, the folder is read again: what was put must not be written with a later edit.
+        loaded.stamps().distrust(Stamps.Part.CORRECTIONS);
+        checked.write();
+        loaded.stamps().watch(Stamps.Part.CORRECTIONS);
+        String own = video.info().source().videoId();
+        loaded.videos().forEach((id, other) -> {
+            if (!id.equals(own) && other.info().digest().equals(video.info().digest())) {
+                open.invalidate(id);
+                note(video(id));
+            }
+        });
+        OpenVideo now = OpenVideo.of(video.result(), video.found(), stored, storage.artifacts());
+        open.put(own, now);
+        note(now);
+    }
+
+    private VideoCard note(OpenVideo video) {
+        VideoCard card = VideoCard.of(video);
+        loaded.cards().put(card.id(), new Versioned(card, ++version));
+        loaded.unread().remove(card.id());
+        return card;
+    }
+}

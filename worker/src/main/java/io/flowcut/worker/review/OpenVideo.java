@@ -1,0 +1,68 @@
+package io.flowcut.worker.review;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.flowcut.activities.dataset.correction.Corrections;
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.video.View;
+import io.flowcut.worker.report.VideoSection;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoResult;
+import java.util.List;
+
+/**
+ * A video with all its masks in memory.
+ *
+ * @param found its tracks before any correction
+ * @param tracks its labels
+ * @param revision changes whenever the labels or their corrections do, and comes back with them
+ */
+record OpenVideo(
+        VideoResult result,
+        List<Track> found,
+        Corrections corrections,
+        List<Track> tracks,
+        String revision,
+        VideoSection section) {
+    /** Longer side of a frame in the player, in pixels. */
+    private static final int SIDE = 960;
+
+    static OpenVideo of(VideoResult result, List<Track> found, Corrections corrections, ArtifactStore store) {
+        List<Track> tracks = corrections.apply(found);
+        String revision = new Sha256()
+                .text(result.tracks().sha256())
+                .bytes(json(corrections))
+                .hex();
+        VideoSection section = new VideoSection(result, tracks, corrections, View.of(result.info(), store), SIDE);
+        return new OpenVideo(result, found, corrections, tracks, revision, section);
+    }
+
+    static byte[] json(Corrections corrections) {
+        try {
+            return Json.COMPACT.writeValueAsBytes(corrections);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("corrections cannot be written as JSON", e);
+        }
+    }
+
+    VideoInfo info() {
+        return result.info();
+    }
+
+    /**
+     * Returns a frame's number.
+     *
+     * @throws FlowCutException of type BadInput when the frame has no labels
+     */
+    int labelled(int frame) {
+        LabelledFrames labelled = info().labelled();
+        if (frame < labelled.first() || frame >= labelled.end() || labelled.frame(labelled.before(frame)) != frame) {
+            throw FlowCutException.badInput(info().source().videoId(), "frame " + frame + " is not labelled");
+        }
+        return frame;
+    }
+}

@@ -1,0 +1,215 @@
+package io.flowcut.worker.review;
+
+import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.workflows.video.VideoInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings saved edits into the labels, whenever the person pauses. From an edit until then it has the folder's lock, so that no run of this
+ * machine comes between; the labels of a run on another machine are noticed, and get the edits in place of being overwritten. Thread-safe.
+ */
+final class Publisher implements AutoCloseable {
+    /** The pause is as long as the last writing took, within these bounds: a large output would otherwise be written all the time. */
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
+
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
+
+    private final CorrectedOutput output;
+    private final OpenLabels labels;
+    private final Chore chore;
+
+    // The monitor of the labels guards all that follows.
+    private CorrectedOutput.@Nullable Writer writer;
+
+    /** What the journal in the folder was written for. */
+    private CorrectedOutput.@Nullable Start journalled;
+
+    /** Digests of the videos with edits that are not being written yet. */
+    private final Set<String> edited = new HashSet<>();
+
+    /** Whether it is not known which corrections the labels lack. */
+    private boolean all;
+
+    private boolean writing;
+    private Instant lastEdit = Instant.MIN;
+    private CorrectedOutput.Start seen;
+    private volatile Duration pause = SHORTEST_PAUSE;
+
+    /** @param quiet since when nothing was edited */
+    Publisher(CorrectedOutput output, OpenLabels labels, Quiet quiet) {
+        this.output = output;
+        this.labels = labels;
+        seen = labels.start();
+        all = output.isUnfinished();
+        chore = new Chore("publisher", "the edits are saved, but the labels cannot be written", () -> {
+            if (quiet.hasLasted(pause)) {
+                publish();
+            }
+        });
+        chore.start();
+    }
+
+    /**
+     * Takes the lock and looks for changes by others; called under the monitor of the labels before an edit is checked.
+     *
+     * @throws FlowCutException of type Storage when another run is at work in the folder
+     */
+    CorrectedOutput.Writer enter() {
+        CorrectedOutput.Writer open = writer == null ? output.lock() : writer;
+        writer = open;
+        refresh();
+        return open;
+    }
+
+    /** Reads the folder again if somebody else has changed it. */
+    void refresh() {
+        synchronized (labels) {
+            labels.refresh();
+            CorrectedOutput.Start start = labels.start();
+            // A run that began before an edit may have read the corrections without it.
+            all |= !start.started().equals(seen.started()) && start.started().isBefore(lastEdit);
+            seen = start;
+        }
+    }
+
+    /** Notes that a video's corrections are about to change; called after {@link #enter}. */
+    void willEdit(VideoInfo video) {
+        journal(Objects.requireNonNull(writer));
+        edited.add(video.digest());
+        lastEdit = Instant.now();
+    }
+
+    @SuppressWarnings(
+            "ReferenceEquality") // Each reading of the folder needs its journal, since whoever changed it removed the
+    // last.
+    private void journal(CorrectedOutput.Writer open) {
+        if (journalled != seen) {
+            // A journal that this process did not write is that of a review that was killed.
+            all |= output.isUnfinished();
+            open.begin(seen);
+            journalled = seen;
+        }
+    }
+
+    /** Gives the lock back unless edits wait; called under the monitor of the labels after an edit. */
+    void leave() {
+        if (!isPending()) {
+            unlock();
+        }
+    }
+
+    private void unlock() {
+        if (writer != null) {
+            writer.close();
+            writer = null;
+        }
+    }
+
+    /** Whether the labels lack saved edits. */
+    boolean isPending() {
+        synchronized (labels) {
+            return writing || all || !edited.isEmpty();
+        }
+    }
+
+    Optional<String> problem() {
+        return chore.problem();
+    }
+
+    private void publish() {
+        if (!isPending()) {
+            return;
+        }
+        long began = System.nanoTime();
+        boolean done = false;
+        try {
+            write();
+            done = true;
+        } catch (Conflict e) {
+            // The next round starts from what the other run wrote.
+            return;
+        } finally {
+            synchronized (labels) {
+                writing = false;
+                all |= !done;
+                // After a failure, a new labelling may be the remedy.
+                if (!done || !isPending()) {
+                    unlock();
+                }
+            }
+        }
+        Duration taken = Duration.ofNanos(System.nanoTime() - began);
+        pause = Collections.min(List.of(LONGEST_PAUSE, Collections.max(List.of(SHORTEST_PAUSE, taken))));
+    }
+
+    private void write() {
+        CorrectedOutput.Writer open;
+        CorrectedOutput.Start start;
+        Stamps stamps;
+        Set<String> videos;
+        boolean every;
+        synchronized (labels) {
+            open = enter();
+            journal(open);
+            start = seen;
+            stamps = labels.stamps();
+            videos = Set.copyOf(edited);
+            every = all;
+            edited.clear();
+            all = false;
+            writing = true;
+        }
+        output.requireVideos(start);
+        // Edits go on meanwhile. One that this writing sees only in part is written again by the next.
+        CheckedTracks checked = output.corrections();
+        try {
+            open.publish(
+                    start,
+                    checked,
+                    video -> every
+                            ? checked.has(video.info())
+                            : videos.contains(video.info().digest()),
+                    replace -> replace(stamps, replace));
+        } finally {
+            synchronized (labels) {
+                stamps.resume();
+            }
+        }
+        synchronized (labels) {
+            if (edited.isEmpty() && !all) {
+                open.end();
+                journalled = null;
+            }
+        }
+    }
+
+    private void replace(Stamps stamps, Runnable replace) {
+        synchronized (labels) {
+            if (stamps.haveChanged() || !stamps.equals(labels.stamps())) {
+                throw new Conflict("the folder was changed by another run");
+            }
+            stamps.ignore(Stamps.Part.ANNOTATIONS);
+            stamps.ignore(Stamps.Part.SUMMARY);
+        }
+        replace.run();
+        synchronized (labels) {
+            stamps.watch(Stamps.Part.ANNOTATIONS);
+        }
+    }
+
+    /** Writes what is still pending. */
+    @Override
+    public void close() {
+        chore.close();
+        publish();
+    }
+}

@@ -1,0 +1,199 @@
+package io.flowcut.worker.review;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flowcut.activities.classes.ShippedEncoder;
+import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.storage.Content;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.ModelsConfig;
+import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** What the page can ask for and do. Thread-safe. */
+final class Review implements AutoCloseable {
+    /** Examples that tracks are compared with at most. */
+    private static final int EXAMPLES = 32;
+
+    private final Quiet requests = new Quiet();
+    private final Quiet edits = new Quiet();
+    private final double minSimilarity;
+    private final OpenLabels labels;
+    private final ModelRuntime runtime;
+    private final Frames frames;
+    private final Chore reader;
+    private final Publisher publisher;
+    private final Similarity similarity;
+    private final ClickTool clicks;
+    private final Editor editor;
+
+    record Since(long since) {}
+
+    record Video(String video) {}
+
+    record Frame(String video, int frame) {}
+
+    record Tile(String video, String look, int view) {}
+
+    record Examples(List<Similarity.Example> examples) {}
+
+    record Save(Edit edit, long since) {}
+
+    record Undo(long step, long since) {}
+
+    record Ask(ClickTool.Prompt prompt, boolean quick) {}
+
+    record Propagate(ClickTool.Prompt prompt, int first, int end) {}
+
+    record Next(String video, String propagation) {}
+
+    /**
+     * @param pending whether the labels lack saved edits
+     * @param step the number by which the request's edit is undone; 0 where it made none
+     */
+    record State(
+            String name,
+            OpenLabels.Changes changes,
+            boolean pending,
+            List<String> problems,
+            double minSimilarity,
+            long step) {}
+
+    /** @param runs the mask as the player takes it; empty where there is none */
+    record Mask(int[] runs, boolean rough) {}
+
+    record Propagated(int frame, int[] runs, int remaining) {}
+
+    /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
+    Review(FlowCutConfig config, String out, Storage storage) {
+        CorrectedOutput output = new CorrectedOutput(config, out, storage);
+        labels = new OpenLabels(output, storage);
+        minSimilarity = config.pipeline().classes().minSimilarity();
+        ModelsConfig models = config.models();
+        runtime = new ModelRuntime(models.open(), models.device(), models.threads());
+        frames = new Frames(storage);
+        publisher = new Publisher(output, labels, edits);
+        similarity = new Similarity(labels, storage.artifacts(), frames, new ShippedEncoder(runtime), requests);
+        clicks = new ClickTool(runtime, config.pipeline().outline(), storage.artifacts(), frames);
+        editor = new Editor(labels, publisher, clicks);
+        reader = new Chore("tracks", "the tracks cannot be read", this::readAll);
+        reader.start();
+    }
+
+    private void readAll() {
+        while (labels.readNext()) {
+            reader.checkOpen();
+        }
+    }
+
+    State state(Since request) {
+        List<String> problems = new ArrayList<>();
+        try {
+            publisher.refresh();
+        } catch (FlowCutException e) {
+            problems.add("the folder has changed and cannot be read at the moment: " + e.getMessage());
+        }
+        return state(request.since(), 0, problems);
+    }
+
+    private State state(long since, long step, List<String> problems) {
+        List<String> all = new ArrayList<>(problems);
+        Stream.of(reader.problem(), publisher.problem(), similarity.problem())
+                .forEach(problem -> problem.ifPresent(all::add));
+        return new State(labels.start().name(), labels.after(since), publisher.isPending(), all, minSimilarity, step);
+    }
+
+    Content video(Video request) {
+        OpenVideo video = labels.video(request.video());
+        return out -> {
+            try (JsonGenerator json = Json.COMPACT.createGenerator(out)) {
+                json.writeStartObject();
+                json.writeStringField("revision", video.revision());
+                video.section().writeFacts(json);
+                json.writeEndObject();
+            }
+        };
+    }
+
+    /** The image and masks of a frame, with the revision that the masks are of. */
+    Content frame(Frame request) {
+        OpenVideo video = labels.video(request.video());
+        int frame = video.labelled(request.frame());
+        return out -> {
+            try (JsonGenerator json = Json.COMPACT.createGenerator(out);
+                    FrameSource source = requests.during(() -> frames.openAt(video.info(), frame))) {
+                json.writeStartObject();
+                json.writeStringField("revision", video.revision());
+                json.writeFieldName("frame");
+                video.section().writeFrame(json, source, frame);
+                json.writeEndObject();
+            }
+        };
+    }
+
+    byte[] thumbnail(Tile request) {
+        VideoCard video = labels.card(request.video());
+        List<TrackMask> views = video.track(request.look()).views();
+        TrackMask view = views.get(Math.floorMod(request.view(), views.size()));
+        return requests.during(() -> {
+            try (FrameSource source = frames.open(video.info())) {
+                return Thumbnail.jpeg(source.read(view.frame()), view.mask());
+            }
+        });
+    }
+
+    Similarity.Scores similar(Examples request) {
+        return similarity.to(request.examples().stream().limit(EXAMPLES).toList());
+    }
+
+    State save(Save request) {
+        return state(request.since(), urgently(() -> editor.apply(request.edit())), List.of());
+    }
+
+    State undo(Undo request) {
+        return state(request.since(), urgently(() -> editor.undo(request.step())), List.of());
+    }
+
+    Mask mask(Ask request) {
+        OpenVideo video = labels.video(request.prompt().video());
+        return urgently(() -> clicks.mask(video, request.prompt(), request.quick()))
+                .map(answer -> new Mask(video.section().runs(answer.mask()), answer.rough()))
+                .orElse(new Mask(new int[0], false));
+    }
+
+    Next propagate(Propagate request) {
+        OpenVideo video = labels.video(request.prompt().video());
+        String id = urgently(() -> clicks.begin(video, request.prompt(), request.first(), request.end()));
+        return new Next(request.prompt().video(), id);
+    }
+
+    Propagated next(Next request) {
+        OpenVideo video = labels.video(request.video());
+        ClickTool.Step step = urgently(() -> clicks.next(request.propagation(), video.info()));
+        return new Propagated(step.frame(), video.section().runs(step.mask()), step.remaining());
+    }
+
+    /** Keeps both the embeddings and the writing of the labels waiting. */
+    private <T> T urgently(Supplier<T> work) {
+        return requests.during(() -> edits.during(work));
+    }
+
+    /** Writes the edits that the labels still lack. */
+    @Override
+    public void close() {
+        try (runtime;
+                frames;
+                clicks;
+                publisher) {
+            reader.close();
+            similarity.close();
+        }
+    }
+}

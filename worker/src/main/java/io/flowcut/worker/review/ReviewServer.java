@@ -1,0 +1,119 @@
+package io.flowcut.worker.review;
+
+import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Objects;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.handler.GracefulHandler;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+
+/** Serves the review of an output folder, until it is closed. */
+public final class ReviewServer implements AutoCloseable {
+    /** Enough for a few tabs. Each request may hold a decoder and a frame. */
+    private static final int THREADS = 16;
+
+    /** For which requests may go on when the server is closed; an edit among them is saved whole. */
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
+    private final Storage storage;
+    private final Review review;
+    private final Server server;
+    private final URI address;
+    private final boolean loopback;
+
+    private ReviewServer(Storage storage, Review review, Server server, URI address, boolean loopback) {
+        this.storage = storage;
+        this.review = review;
+        this.server = server;
+        this.address = address;
+        this.loopback = loopback;
+    }
+
+    /**
+     * Opens the folder and begins to listen.
+     *
+     * @param out output folder of a labelling, or {@code s3://bucket/prefix}
+     * @param host an address or name of this machine
+     * @param port 0 for any free one
+     * @throws FlowCutException of type Config when it cannot listen there, of type BadInput when the folder cannot be reviewed
+     */
+    public static ReviewServer start(FlowCutConfig config, String out, String host, int port) {
+        // They load while the labels are read.
+        NativeLibraries.begin();
+        Server server = new Server(new QueuedThreadPool(THREADS, 4));
+        HttpConfiguration http = new HttpConfiguration();
+        http.setSendServerVersion(false);
+        ServerConnector connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
+        server.addConnector(connector);
+        server.setStopTimeout(GRACE.toMillis());
+        Storage storage = CorrectedOutput.storage(config, out);
+        Review review = null;
+        try {
+            InetAddress listened = InetAddress.getByName(host);
+            connector.setHost(listened.getHostAddress());
+            connector.setPort(port);
+            connector.open();
+            review = new Review(config, out, storage);
+            Guard guard = new Guard(host);
+            server.setHandler(new GracefulHandler(new Routes(guard, review)));
+            server.start();
+            String shown = listened.isAnyLocalAddress() ? "localhost" : host;
+            URI address = new URI("http", null, shown, connector.getLocalPort(), guard.prefix(), null, null);
+            return new ReviewServer(storage, review, server, address, listened.isLoopbackAddress());
+        } catch (Exception e) {
+            try (storage;
+                    Review opened = review) {
+                connector.close();
+            }
+            throw e instanceof RuntimeException known
+                    ? known
+                    : new FlowCutException(
+                            ErrorType.CONFIG,
+                            "cannot listen on " + host + ":" + port + ": "
+                                    + Objects.requireNonNullElse(e.getCause(), e)
+                                            .getMessage(),
+                            e);
+        }
+    }
+
+    /** The address of the page, with the token. */
+    public URI address() {
+        return address;
+    }
+
+    /** Whether only this machine can reach it. */
+    public boolean isLoopback() {
+        return loopback;
+    }
+
+    /**
+     * Stops listening, and writes the edits that the labels still lack.
+     *
+     * @throws FlowCutException when the labels cannot be written; the edits stay saved
+     */
+    @Override
+    public void close() {
+        try (storage;
+                review) {
+            stop();
+        }
+    }
+
+    private void stop() {
+        try {
+            server.stop();
+        } catch (Exception e) {
+            throw new IllegalStateException("the server does not stop", e);
+        }
+    }
+}

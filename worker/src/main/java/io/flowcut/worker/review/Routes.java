@@ -1,0 +1,167 @@
+package io.flowcut.worker.review;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.flowcut.activities.storage.Content;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Maps requests to the files of the page and to the {@link Review}. A request names videos and tracks, never a file. */
+final class Routes extends Handler.Abstract {
+    private static final Logger log = LoggerFactory.getLogger(Routes.class);
+    private static final int LONGEST_BODY = 16 << 20;
+    private static final String JSON = "application/json";
+    private static final String TEXT = "text/plain; charset=utf-8";
+
+    /** The page's files among the program's resources. It shares those of the player with the report. */
+    private static final Pattern PAGE_FILE = Pattern.compile("(review|report)/[a-z]+\\.(html|css|js)");
+
+    private static final Map<String, String> TYPES =
+            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
+
+    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
+            + " img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    private static final JsonMapper REQUESTS = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+            .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
+            .build();
+
+    private final Guard guard;
+    private final Map<String, Route<?>> routes;
+
+    /** @param answer gives a {@link Reply}, {@link Content} that is JSON, or an object to be written as JSON */
+    private record Route<T>(Class<T> type, Function<T, Object> answer) {}
+
+    /** @param lasting whether the address will never have other content */
+    private record Reply(int status, String type, byte[] body, boolean lasting) {
+        static Reply text(int status, String text) {
+            return new Reply(status, TEXT, text.getBytes(StandardCharsets.UTF_8), false);
+        }
+    }
+
+    Routes(Guard guard, Review review) {
+        this.guard = guard;
+        routes = Map.of(
+                "GET api/state", new Route<>(Review.Since.class, review::state),
+                "GET api/video", new Route<>(Review.Video.class, review::video),
+                "GET api/frame", new Route<>(Review.Frame.class, review::frame),
+                "GET api/thumbnail",
+                        new Route<>(
+                                Review.Tile.class,
+                                tile -> new Reply(HttpStatus.OK_200, "image/jpeg", review.thumbnail(tile), true)),
+                "POST api/similar", new Route<>(Review.Examples.class, review::similar),
+                "POST api/edit", new Route<>(Review.Save.class, review::save),
+                "POST api/undo", new Route<>(Review.Undo.class, review::undo),
+                "POST api/mask", new Route<>(Review.Ask.class, review::mask),
+                "POST api/propagate", new Route<>(Review.Propagate.class, review::propagate),
+                "POST api/next", new Route<>(Review.Next.class, review::next));
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        HttpFields given = request.getHeaders();
+        String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "");
+        Reply reply = guard.refusal(given.get(HttpHeader.HOST), given.get(HttpHeader.ORIGIN), path)
+                .map(why -> Reply.text(HttpStatus.FORBIDDEN_403, why))
+                .orElseGet(() -> reply(request, path.substring(guard.prefix().length())));
+        response.setStatus(reply.status());
+        response.getHeaders()
+                .put(HttpHeader.CONTENT_TYPE, reply.type())
+                .put(HttpHeader.CACHE_CONTROL, reply.lasting() ? "private, max-age=86400, immutable" : "no-store")
+                .put("Content-Security-Policy", POLICY)
+                .put("X-Content-Type-Options", "nosniff")
+                .put("Cross-Origin-Resource-Policy", "same-origin")
+                .put("Referrer-Policy", "same-origin");
+        response.write(true, ByteBuffer.wrap(reply.body()), callback);
+        return true;
+    }
+
+    private Reply reply(Request request, String path) {
+        try {
+            Route<?> route = routes.get(request.getMethod() + " " + path);
+            return route == null ? file(request, path.isEmpty() ? "review/review.html" : path) : answer(route, request);
+        } catch (Conflict e) {
+            return Reply.text(HttpStatus.CONFLICT_409, String.valueOf(e.getMessage()));
+        } catch (FlowCutException e) {
+            int status = switch (e.type()) {
+                case BAD_INPUT, CONFIG -> HttpStatus.BAD_REQUEST_400;
+                case MISSING_MODEL -> HttpStatus.NOT_IMPLEMENTED_501;
+                default -> HttpStatus.SERVICE_UNAVAILABLE_503;
+            };
+            return Reply.text(status, String.valueOf(e.getMessage()));
+        } catch (IOException | RuntimeException e) {
+            log.warn("internal error in {}: {} (--debug shows where)", path, e.toString(), e);
+            return Reply.text(HttpStatus.INTERNAL_SERVER_ERROR_500, "internal error: " + e);
+        }
+    }
+
+    private static Reply file(Request request, String path) throws IOException {
+        Matcher name = PAGE_FILE.matcher(path);
+        if (request.getMethod().equals("GET") && name.matches()) {
+            try (InputStream in = Routes.class.getResourceAsStream("/io/flowcut/worker/" + path)) {
+                if (in != null) {
+                    String type = TYPES.get(name.group(2)) + "; charset=utf-8";
+                    return new Reply(HttpStatus.OK_200, type, in.readAllBytes(), false);
+                }
+            }
+        }
+        return Reply.text(HttpStatus.NOT_FOUND_404, "There is nothing at this address.");
+    }
+
+    private static <T> Reply answer(Route<T> route, Request request) throws IOException {
+        Object answer = route.answer().apply(arguments(request, route.type()));
+        if (answer instanceof Reply reply) {
+            return reply;
+        }
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        if (answer instanceof Content content) {
+            content.writeTo(body);
+        } else {
+            Json.COMPACT.writeValue(body, answer);
+        }
+        return new Reply(HttpStatus.OK_200, JSON, body.toByteArray(), false);
+    }
+
+    /** Those of the query, or of a POST its body. */
+    private static <T> T arguments(Request request, Class<T> type) {
+        try {
+            if (request.getMethod().equals("GET")) {
+                Map<String, String> query = new HashMap<>();
+                Request.extractQueryParameters(request).forEach(field -> query.put(field.getName(), field.getValue()));
+                return REQUESTS.convertValue(query, type);
+            }
+            try (InputStream in = Request.asInputStream(request)) {
+                return Optional.ofNullable(REQUESTS.readValue(in.readNBytes(LONGEST_BODY), type))
+                        .orElseThrow(() -> new IOException("it is empty"));
+            }
+        } catch (IOException | RuntimeException e) {
+            String cause = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+            throw FlowCutException.badInput("the request is not one of the page", cause);
+        }
+    }
+}

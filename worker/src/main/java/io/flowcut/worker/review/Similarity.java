@@ -1,0 +1,162 @@
+package io.flowcut.worker.review;
+
+import io.flowcut.activities.classes.Embedding;
+import io.flowcut.activities.classes.Encoder;
+import io.flowcut.activities.classes.ObjectCrop;
+import io.flowcut.activities.classes.TrackEmbeddings;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.worker.review.VideoCard.TrackCard;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.ModelUse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * How alike tracks look, by the embeddings that also name tracks by example. They are computed in the pauses of the person's work, and stay in
+ * the artifact store. Thread-safe.
+ */
+final class Similarity implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofMillis(700);
+
+    private final OpenLabels labels;
+    private final ArtifactStore store;
+    private final Frames frames;
+    private final Encoder encoder;
+    private final Quiet quiet;
+    private final Chore chore;
+
+    /** By the look of their track. */
+    private final Map<String, Embedding> embeddings = new ConcurrentHashMap<>();
+
+    /** The version of the labels up to which all tracks are embedded. */
+    private volatile long version;
+
+    record Example(String video, String look) {}
+
+    /**
+     * @param looks for each embedded track, its cosine similarity to the nearest example
+     * @param missing tracks that are not embedded yet
+     */
+    record Scores(Map<String, Float> looks, int missing) {}
+
+    /** @param quiet since when the page has asked for nothing that takes the CPU */
+    Similarity(OpenLabels labels, ArtifactStore store, Frames frames, Encoder encoder, Quiet quiet) {
+        this.labels = labels;
+        this.store = store;
+        this.frames = frames;
+        this.encoder = encoder;
+        this.quiet = quiet;
+        chore = new Chore("embeddings", "some tracks cannot be compared", this::embedChanges);
+        chore.start();
+    }
+
+    Scores to(List<Example> examples) {
+        List<Embedding> wanted = new ArrayList<>();
+        for (Example example : examples) {
+            if (!embeddings.containsKey(example.look())) {
+                VideoCard video = labels.card(example.video());
+                embed(video, List.of(video.track(example.look())), () -> {});
+            }
+            wanted.add(Objects.requireNonNull(embeddings.get(example.look())));
+        }
+        Map<String, Float> scores = new HashMap<>();
+        int missing = 0;
+        for (VideoCard video : labels.after(0).videos()) {
+            for (TrackCard track : video.tracks()) {
+                Embedding own = embeddings.get(track.look());
+                if (own == null) {
+                    missing++;
+                } else {
+                    wanted.forEach(other -> scores.merge(track.look(), (float) own.similarity(other), Math::max));
+                }
+            }
+        }
+        return new Scores(scores, missing);
+    }
+
+    private void embedChanges() {
+        OpenLabels.Changes changes = labels.after(version);
+        if (changes.unread() > 0) {
+            return;
+        }
+        FlowCutException failure = null;
+        for (VideoCard video : changes.videos()) {
+            List<TrackCard> missing = video.tracks().stream()
+                    .filter(track -> !embeddings.containsKey(track.look()))
+                    .sorted(Comparator.comparingInt(TrackCard::frame))
+                    .toList();
+            try {
+                for (int first = 0; first < missing.size(); first += TrackEmbeddings.BATCH) {
+                    giveWay();
+                    embed(
+                            video,
+                            missing.subList(first, Math.min(missing.size(), first + TrackEmbeddings.BATCH)),
+                            this::giveWay);
+                }
+            } catch (FlowCutException e) {
+                // One missing video does not keep the others from being compared.
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        version = changes.version();
+    }
+
+    private void giveWay() {
+        chore.await(() -> quiet.hasLasted(PAUSE));
+    }
+
+    /** @param between run between pieces of the work that take a fraction of a second */
+    private void embed(VideoCard video, List<TrackCard> tracks, Runnable between) {
+        TrackEmbeddings stored = new TrackEmbeddings(
+                store, video.info(), tracks.stream().map(TrackCard::views).toList(), new Pausing(encoder, between));
+        stored.compute(() -> frames.open(video.info()), done -> between.run());
+        List<Embedding> read = stored.read();
+        for (int i = 0; i < read.size(); i++) {
+            embeddings.put(tracks.get(i).look(), read.get(i));
+        }
+    }
+
+    private record Pausing(Encoder encoder, Runnable between) implements Encoder {
+        @Override
+        public String identity() {
+            return encoder.identity();
+        }
+
+        @Override
+        public ModelUse model() {
+            return encoder.model();
+        }
+
+        @Override
+        public List<Embedding> embedEach(List<List<ObjectCrop>> objects) {
+            List<Embedding> embedded = new ArrayList<>();
+            for (List<ObjectCrop> views : objects) {
+                between.run();
+                embedded.add(encoder.embed(views));
+            }
+            return embedded;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    Optional<String> problem() {
+        return chore.problem();
+    }
+
+    @Override
+    public void close() {
+        chore.close();
+    }
+}

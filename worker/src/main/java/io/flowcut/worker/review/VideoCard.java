@@ -1,0 +1,101 @@
+package io.flowcut.worker.review;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.flowcut.activities.classes.TrackEmbeddings;
+import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.dataset.export.DoubtfulTracks;
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What the gallery knows of a video. The cards of all videos stay in memory, so they hold two masks of a track and not all.
+ *
+ * @param revision as {@link OpenVideo} has it
+ */
+record VideoCard(
+        String id,
+        String revision,
+        List<TrackCard> tracks,
+        @JsonIgnore VideoInfo info) {
+    /** Hexadecimal digits of a look. */
+    private static final int DIGITS = 20;
+
+    /**
+     * @param name its class
+     * @param size mean share of the frame that it covers
+     * @param frames in how many it is seen
+     * @param why the reasons to doubt it
+     * @param look the same for tracks with the same views; thumbnails and embeddings go by it
+     * @param frame that of its first view
+     * @param views the masks that show it best
+     */
+    record TrackCard(
+            int id,
+            String name,
+            boolean checked,
+            float score,
+            float size,
+            int frames,
+            float doubt,
+            String why,
+            String look,
+            int frame,
+            @JsonIgnore List<TrackMask> views) {}
+
+    static VideoCard of(OpenVideo video) {
+        VideoInfo info = video.info();
+        LabelledVideo whole = new LabelledVideo(0, info.source().videoId(), info.width(), info.height(), info.frames());
+        int[] labelled = info.labelled().frames().toArray();
+        Set<Integer> checked = video.corrections().tracks().stream()
+                .map(one -> one.track().id())
+                .collect(Collectors.toSet());
+        List<TrackCard> cards = new ArrayList<>();
+        for (Track track : video.tracks()) {
+            boolean sure = checked.contains(track.id());
+            DoubtfulTracks.Doubt doubt = DoubtfulTracks.judge(
+                    whole,
+                    labelled,
+                    new LabelledTrack(track.id(), 1, track.score(), false, track.masks()),
+                    video.result().shots());
+            double area = track.masks().stream()
+                    .mapToLong(mask -> mask.mask().area())
+                    .average()
+                    .orElse(0);
+            List<TrackMask> views = TrackEmbeddings.views(track.masks());
+            cards.add(new TrackCard(
+                    track.id(),
+                    track.className(),
+                    sure,
+                    (float) track.score(),
+                    (float) (area / info.width() / info.height()),
+                    track.masks().size(),
+                    sure ? 0 : (float) doubt.doubt(),
+                    sure ? "" : doubt.why(),
+                    look(info, views),
+                    views.get(0).frame(),
+                    views));
+        }
+        return new VideoCard(whole.name(), video.revision(), List.copyOf(cards), info);
+    }
+
+    private static String look(VideoInfo video, List<TrackMask> views) {
+        Sha256 digest = new Sha256().text(video.digest());
+        views.forEach(view -> digest.text(view.frame() + " " + view.mask().compressed()));
+        return digest.hex().substring(0, DIGITS);
+    }
+
+    /** @throws Conflict when no track has that look any more */
+    TrackCard track(String look) {
+        return tracks.stream()
+                .filter(track -> track.look().equals(look))
+                .findFirst()
+                .orElseThrow(() -> new Conflict("This track has changed in the meantime."));
+    }
+}

@@ -1,0 +1,249 @@
+package io.flowcut.worker.run;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.dataset.FrameNames;
+import io.flowcut.activities.dataset.Outcomes;
+import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.label.DatasetAssembly;
+import io.flowcut.activities.label.MaskExport;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.config.ConfigSchema;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The output folder of a labelling as people correct it, in CVAT or in the browser: what was found there, and the one way in which corrections
+ * reach its labels. A journal lies in the folder from before a correction is stored until the labels have it, so that a failure can be made good.
+ */
+public final class CorrectedOutput {
+    private final FlowCutConfig config;
+    private final String out;
+    private final Storage storage;
+    private final Location root;
+    private final Location journal;
+
+    /**
+     * What corrections start from. It is the content of the journal, since run.json is gone while the labels change.
+     *
+     * @param summary run.json
+     * @param found how the videos ended, before any correction
+     */
+    public record Start(JsonNode summary, ArtifactRef found) {
+        public String name() {
+            return summary.path("name").asText();
+        }
+
+        public Instant started() {
+            return Instant.parse(summary.path("startedAt").asText());
+        }
+    }
+
+    /** @param out output folder of a labelling, or {@code s3://bucket/prefix} */
+    public CorrectedOutput(FlowCutConfig config, String out, Storage storage) {
+        this.config = config;
+        this.out = out;
+        this.storage = storage;
+        root = RunFolder.root(out);
+        journal = root.resolve(OutputNames.IMPORT);
+    }
+
+    /**
+     * Opens the store of an output folder.
+     *
+     * @throws FlowCutException of type BadInput when a folder of this machine is no output of a labelling; nothing is made in it then
+     */
+    public static Storage storage(FlowCutConfig config, String out) {
+        Optional<Path> root = Location.of(out).path();
+        if (root.isPresent()
+                && Stream.of(OutputNames.SUMMARY, OutputNames.IMPORT)
+                        .noneMatch(name -> Files.isRegularFile(root.get().resolve(name)))) {
+            throw badInput(out, "no run.json there; expected the output folder of flowcut label");
+        }
+        return new Storage(config.storage().options(Job.defaultStore(out)));
+    }
+
+    public Location root() {
+        return root;
+    }
+
+    /** Whether the labels may lack stored corrections. */
+    public boolean isUnfinished() {
+        return storage.files().stat(journal).isPresent();
+    }
+
+    /** @throws FlowCutException of type BadInput when run.json or the artifacts of the labels are missing */
+    public Start start() {
+        return read(journal, Start.class).orElseGet(() -> {
+            Location file = root.resolve(OutputNames.SUMMARY);
+            JsonNode summary = read(file, JsonNode.class).orElseThrow(() -> badInput(file.toString(), "no such file"));
+            return new Start(
+                    summary,
+                    new StoredLabels(storage)
+                            .find(root.uri(), summary)
+                            .orElseThrow(() -> badInput(
+                                    out,
+                                    "the artifacts of its labels are not there; run flowcut label again, or name their store with"
+                                            + " --set storage.uri=...")));
+        });
+    }
+
+    private <T> Optional<T> read(Location file, Class<T> type) {
+        return storage.files().read(file).map(content -> {
+            try {
+                return Json.COMPACT.readValue(content, type);
+            } catch (IOException e) {
+                throw badInput(file.toString(), "not that of flowcut label: " + e.getMessage());
+            }
+        });
+    }
+
+    /** The corrections as they are stored now. */
+    public CheckedTracks corrections() {
+        return new CheckedTracks(storage.files(), root.uri());
+    }
+
+    /** The settings that the labels were made with. */
+    public FlowCutConfig settings(Start start) {
+        try (WorkFolder work = new WorkFolder()) {
+            Path file = work.path().resolve("config.json");
+            Files.writeString(file, start.summary().path("config").toString());
+            return config.with(new ConfigLoader(new ConfigSchema(), Map.of())
+                    .load(Optional.of(file), List.of())
+                    .pipeline());
+        } catch (IOException e) {
+            throw FlowCutException.storage("config.json", "cannot be written: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Looks whether the videos are there. The report shows their frames, and without it run.json would not come back.
+     *
+     * @throws FlowCutException of type BadInput that names one that is gone or has changed
+     */
+    public void requireVideos(Start start) {
+        for (VideoResult video : new Outcomes(storage.artifacts()).labelled(start.found())) {
+            VideoIndex.open(video.info(), storage).close();
+            Location place = Location.of(video.info().source().uri());
+            if (storage.files().stat(place).isEmpty()) {
+                throw badInput(place.toString(), "the video is gone since it was probed");
+            }
+        }
+    }
+
+    /**
+     * Keeps other runs of this machine out of the folder.
+     *
+     * @throws FlowCutException of type Storage when one is at work there
+     */
+    public Writer lock() {
+        return new Writer(RunFolder.open(out, config.storage()));
+    }
+
+    /** Changes the labels, until it is closed. */
+    public final class Writer implements AutoCloseable {
+        private final RunFolder folder;
+
+        private Writer(RunFolder folder) {
+            this.folder = folder;
+        }
+
+        /** Writes the journal; called before a correction is stored. */
+        public void begin(Start start) {
+            storage.files().write(journal, file -> file.write(Json.COMPACT.writeValueAsBytes(start)));
+        }
+
+        /**
+         * Writes the labels and the report anew.
+         *
+         * @param changed tells the videos whose masks have to be written
+         * @param replacing is given the step that replaces the earlier labels, and runs it
+         */
+        public void publish(
+                Start start, CheckedTracks checked, Predicate<VideoResult> changed, Consumer<Runnable> replacing) {
+            FlowCutConfig settings = settings(start);
+            ArtifactStore store = storage.artifacts();
+            String labelledBy = start.summary().path("labelledBy").asText();
+            FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+            try (RunFolder.Staging staging = folder.stage(storage)) {
+                OutputFolder output = new OutputFolder(storage.files(), staging.uri());
+                List<String> masks = new ArrayList<>();
+                for (VideoResult video : new Outcomes(store).labelled(start.found())) {
+                    if (changed.test(video)) {
+                        new MaskExport(store, names)
+                                .process(
+                                        checked.apply(video, settings.pipeline().matching(), store),
+                                        output,
+                                        frames -> {});
+                        masks.add(
+                                OutputNames.MASKS + "/" + video.info().source().videoId());
+                    }
+                }
+                DatasetResult result = new DatasetAssembly(store, names)
+                        .process(
+                                new AssembleRequest(start.name(), start.found(), settings.pipeline(), staging.uri()),
+                                labelledBy,
+                                output,
+                                checked,
+                                videos -> {});
+                replacing.accept(() -> staging.publish(masks, result, store));
+                Duration taken = Duration.ofMillis(
+                        Math.round(1000 * start.summary().path("seconds").asDouble()));
+                LabelJob.summarise(
+                        folder,
+                        staging,
+                        storage,
+                        new SummaryBuilder(start.name(), settings, labelledBy, staging),
+                        result,
+                        start.started(),
+                        start.started().plus(taken));
+            }
+        }
+
+        /** Removes the journal; called when the labels have all corrections. */
+        public void end() {
+            storage.files().delete(journal);
+        }
+
+        /** Gives the labels what a failed import or a killed review has stored, if anything. */
+        public void finish() {
+            if (isUnfinished()) {
+                Start start = start();
+                requireVideos(start);
+                CheckedTracks checked = corrections();
+                publish(start, checked, video -> checked.has(video.info()), Runnable::run);
+                end();
+            }
+        }
+
+        @Override
+        public void close() {
+            folder.close();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+// Requests to the server, and how their failures are shown. Addresses are relative, so that they have the page's token.
+import { find } from "../report/dom.js";
+
+/** The server refused a request, or is gone; the status is 0 then. */
+export class Refusal extends Error {
+  /**
+   * @param {number} status
+   * @param {string} message
+   */
+  constructor(status, message) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/**
+ * @param {string} name
+ * @param {Record<string, string | number>} query
+ */
+export function address(name, query) {
+  return `api/${name}?${new URLSearchParams(Object.entries(query).map(([key, value]) => [key, String(value)]))}`;
+}
+
+/**
+ * @param {string} url
+ * @param {RequestInit} [options]
+ */
+async function send(url, options) {
+  const response = await fetch(url, options).catch(() => {
+    throw new Refusal(0, "The server does not answer. Start flowcut review again, and open the new address.");
+  });
+  if (!response.ok) throw new Refusal(response.status, await response.text());
+  return response.json();
+}
+
+/**
+ * @param {string} name
+ * @param {Record<string, string | number>} query
+ */
+export const get = (name, query) => send(address(name, query));
+
+/**
+ * @param {string} name
+ * @param {object} body
+ */
+export const post = (name, body) =>
+  send(`api/${name}`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
+
+let toastTimer = 0;
+
+/**
+ * Shows a line for some seconds.
+ * @param {string} text
+ */
+export function tell(text, failure = false) {
+  const toast = find("#toast");
+  Object.assign(toast, { textContent: text, hidden: false, className: failure ? "failure" : "" });
+  clearTimeout(toastTimer);
+  toastTimer = setTimeout(() => (toast.hidden = true), failure ? 8000 : 2000);
+}
+
+/** @param {unknown} error */
+export function report(error) {
+  tell(error instanceof Error ? error.message : String(error), true);
+}

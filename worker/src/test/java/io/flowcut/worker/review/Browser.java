@@ -1,0 +1,125 @@
+package io.flowcut.worker.review;
+
+import java.io.File;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.logging.Level;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Dimension;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+
+/** Headless Chromium. Without chromium and chromedriver on the PATH the calling test is skipped, or fails when FLOWCUT_REQUIRE_SERVICES=1. */
+final class Browser implements AutoCloseable {
+    private final ChromeDriver driver;
+
+    Browser() {
+        ChromeOptions options = new ChromeOptions()
+                .setBinary(program("chromium"))
+                .addArguments(
+                        "--headless",
+                        "--window-size=1360,960",
+                        "--disable-gpu",
+                        "--disable-quic",
+                        "--disable-dev-shm-usage",
+                        "--no-first-run",
+                        "--disable-background-networking",
+                        "--disable-component-update",
+                        "--disable-sync");
+        if (System.getProperty("user.name").equals("root")) {
+            options.addArguments("--no-sandbox");
+        }
+        driver = new ChromeDriver(
+                new ChromeDriverService.Builder()
+                        .usingDriverExecutable(program("chromedriver"))
+                        .build(),
+                options);
+    }
+
+    private static File program(String name) {
+        Optional<File> found = Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .map(folder -> new File(folder, name))
+                .filter(File::canExecute)
+                .findFirst();
+        if (found.isEmpty() && "1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
+            throw new IllegalStateException("FLOWCUT_REQUIRE_SERVICES=1 and no " + name + " on the PATH");
+        }
+        return found.orElseGet(() -> Assumptions.abort("skipped: no " + name + " on the PATH"));
+    }
+
+    void open(URI address) {
+        driver.get(address.toString());
+    }
+
+    Object run(String script, Object... arguments) {
+        return driver.executeScript(script, arguments);
+    }
+
+    /** The texts of the elements that are shown. */
+    List<String> texts(String selector) {
+        Object texts = run(
+                "return [...document.querySelectorAll(arguments[0])].filter(e => e.checkVisibility()).map(e => e.textContent)",
+                selector);
+        return ((List<?>) texts).stream().map(String::valueOf).toList();
+    }
+
+    /** Waits until an element is shown that has a text. */
+    void await(String selector, String text) throws Exception {
+        Reviewed.await(
+                selector + " to show " + text, () -> texts(selector).stream().anyMatch(one -> one.contains(text)));
+    }
+
+    void awaitCount(String selector, int count) throws Exception {
+        Reviewed.await(count + " of " + selector, () -> texts(selector).size() == count);
+    }
+
+    void click(String selector) throws Exception {
+        await(selector, "");
+        driver.findElement(By.cssSelector(selector)).click();
+    }
+
+    void choose(String list, String value) {
+        driver.findElement(By.cssSelector(list + " option[value=" + value + "]"))
+                .click();
+    }
+
+    /** Clicks a place of the player's frame, given in shares of its width and height. */
+    void clickFrame(double x, double y, boolean shift) {
+        WebElement canvas = driver.findElement(By.id("canvas"));
+        Dimension size = canvas.getSize();
+        Actions actions = new Actions(driver)
+                .moveToElement(canvas, (int) ((x - 0.5) * size.getWidth()), (int) ((y - 0.5) * size.getHeight()));
+        (shift ? actions.keyDown(Keys.SHIFT).click().keyUp(Keys.SHIFT) : actions.click()).perform();
+    }
+
+    void type(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
+    }
+
+    void typeWithShift(CharSequence key) {
+        new Actions(driver).keyDown(Keys.SHIFT).sendKeys(key).keyUp(Keys.SHIFT).perform();
+    }
+
+    /** Exceptions and violations of the content policy since the last call. Refused requests are not among them. */
+    List<String> errors() {
+        return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
+                .filter(entry -> entry.getLevel().equals(Level.SEVERE))
+                .map(LogEntry::getMessage)
+                .filter(message -> !message.contains("Failed to load resource"))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        driver.quit();
+    }
+}

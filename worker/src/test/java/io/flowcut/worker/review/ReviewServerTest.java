@@ -1,0 +1,238 @@
+package io.flowcut.worker.review;
+
+import static io.flowcut.worker.review.Reviewed.FIRST;
+import static io.flowcut.worker.review.Reviewed.SECOND;
+import static io.flowcut.worker.review.Reviewed.json;
+import static io.flowcut.worker.review.Reviewed.succeed;
+import static io.flowcut.worker.review.Reviewed.tracks;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.config.ConfigSchema;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.worker.run.Outputs;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class ReviewServerTest {
+    @TempDir
+    Path folder;
+
+    private Path out;
+    private Path annotations;
+
+    @BeforeEach
+    void generate() {
+        out = Reviewed.generate(folder.resolve("labels"), "96x64");
+        annotations = out.resolve("annotations.json");
+    }
+
+    private Reviewed serve() {
+        return new Reviewed(out.toString(), "models.cache=" + folder.resolve("models"));
+    }
+
+    @Test
+    void editsAreStoredAtOnceAndReachTheLabelsWithTheMarksOfCvat() throws Exception {
+        byte[] mask = Files.readAllBytes(out.resolve("masks/" + SECOND + "/00000.png"));
+        JsonNode untouched = tracks(annotations, FIRST).get(2);
+        try (Reviewed review = serve()) {
+            review.edit(new Edit.Name("car"), FIRST, 1);
+            assertThat(out.resolve("checked/" + FIRST + ".json")).exists();
+            review.edit(new Edit.Delete(), SECOND, 1);
+            review.edit(new Edit.Name(" CAR "), SECOND, 2);
+        }
+        JsonNode named = tracks(annotations, FIRST).get(1);
+        assertThat(named.get("checked").asBoolean()).isTrue();
+        assertThat(tracks(annotations, FIRST).get(2)).isEqualTo(untouched);
+        assertThat(tracks(annotations, SECOND)).containsOnlyKeys(2);
+        assertThat(tracks(annotations, SECOND).get(2).get("category_id")).isEqualTo(named.get("category_id"));
+        assertThat(Files.readAllBytes(out.resolve("masks/" + SECOND + "/00000.png")))
+                .isNotEqualTo(mask);
+        assertThat(out.resolve("segments.json")).content().contains("\"car\"");
+        assertThat(out.resolve(OutputNames.IMPORT)).doesNotExist();
+
+        // CVAT goes on from there.
+        String zip = folder.resolve("tracks.zip").toString();
+        succeed("export", out.toString(), "--format", "cvat", "--video", SECOND, "--out", zip);
+        assertThat(succeed("import", zip, "--into", out.toString()).out()).contains("nothing was changed");
+    }
+
+    @Test
+    void undoingEveryEditGivesTheSameLabelsByteForByte() throws Exception {
+        byte[] before = Files.readAllBytes(annotations);
+        try (Reviewed review = serve()) {
+            long named = review.edit(new Edit.Name("car"), FIRST, 1);
+            long deleted = json(review.send(new Edit.Delete(), review.target(FIRST, 1, 2), review.target(SECOND, 1)))
+                    .get("step")
+                    .asLong();
+            long undone = json(review.undo(deleted)).get("step").asLong();
+            long redone = json(review.undo(undone)).get("step").asLong();
+            assertThat(review.video(FIRST).get("tracks")).isEmpty();
+            json(review.undo(redone));
+            json(review.undo(named));
+        }
+        assertThat(annotations).hasBinaryContent(before);
+    }
+
+    @Test
+    void aTabThatMissedAnEditSavesNothingAndCannotUndoOverIt() throws Exception {
+        try (Reviewed review = serve()) {
+            long earlier = review.edit(new Edit.Accept(), FIRST, 2);
+            Edit.Target stale = review.target(FIRST, 1);
+            review.edit(new Edit.Name("car"), FIRST, 1);
+
+            HttpResponse<String> refused = review.send(new Edit.Delete(), review.target(SECOND, 1), stale);
+
+            assertThat(refused.statusCode()).isEqualTo(409);
+            assertThat(refused.body()).contains(FIRST + " was changed in another tab");
+            assertThat(review.undo(earlier).statusCode()).isEqualTo(409);
+            assertThat(review.video(FIRST).get("tracks")).hasSize(2);
+            assertThat(review.video(SECOND).get("tracks")).hasSize(2);
+        }
+    }
+
+    @Test
+    void aSecondServerWaitsForTheFolderAndThenSeesWhatTheFirstSaved() throws Exception {
+        try (Reviewed second = serve()) {
+            Edit.Target stale = second.target(FIRST, 1);
+            FlowCutConfig config = new ConfigLoader(new ConfigSchema(), Map.of()).load(Optional.empty(), List.of());
+            try (Storage storage = CorrectedOutput.storage(config, out.toString());
+                    CorrectedOutput.Writer run = new CorrectedOutput(config, out.toString(), storage).lock()) {
+                assertThat(second.send(new Edit.Delete(), stale).body()).contains("another run is at work");
+            }
+            try (Reviewed first = serve()) {
+                first.edit(new Edit.Name("car"), FIRST, 1);
+            }
+            assertThat(second.send(new Edit.Delete(), stale).statusCode()).isEqualTo(409);
+            second.edit(new Edit.Delete(), FIRST, 2);
+        }
+        assertThat(tracks(annotations, FIRST)).containsOnlyKeys(1);
+        assertThat(annotations).content().contains("\"car\"");
+    }
+
+    @Test
+    void editsStaySavedWhileTheLabelsCannotBeWrittenAndAnExportFinishesThem() throws Exception {
+        Path frames = out.resolve("frames");
+        Files.move(frames.resolve(SECOND), folder.resolve("away"));
+        Reviewed review = serve();
+        review.edit(new Edit.Delete(), FIRST, 1);
+        assertThatThrownBy(review::close).hasMessageContaining(SECOND);
+        assertThat(tracks(annotations, FIRST)).containsOnlyKeys(1, 2);
+
+        Files.move(folder.resolve("away"), frames.resolve(SECOND));
+        Path export = folder.resolve("export.json");
+        succeed("export", out.toString(), "--format", "ytvis", "--out", export.toString());
+
+        assertThat(tracks(export, FIRST)).containsOnlyKeys(2);
+    }
+
+    @Test
+    void badRequestsAreRefusedInOneLineAndChangeNothing() throws Exception {
+        try (Reviewed review = serve()) {
+            Edit.Target track = review.target(FIRST, 1);
+            List<HttpResponse<String>> refused = List.of(
+                    review.send(new Edit.Name("two\nlines"), track),
+                    review.send(new Edit.Name("check"), track),
+                    review.send(new Edit.Split(0), track),
+                    review.send(new Edit.Delete(), review.target(FIRST, 9)),
+                    review.send(new Edit.Delete(), track, track),
+                    review.post("edit", "{\"edit\": null}"),
+                    review.post("edit", "null"),
+                    review.post("undo", "not JSON"),
+                    review.get("api/frame?video=" + FIRST + "&frame=6"),
+                    review.get("api/video?video=../run.json"));
+            assertThat(refused).allSatisfy(response -> {
+                assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
+                assertThat(response.body()).hasLineCount(1);
+            });
+            assertThat(review.state().get("pending").asBoolean()).isFalse();
+        }
+        assertThat(out.resolve("checked")).doesNotExist();
+    }
+
+    /** The status of a request to our own server, with headers that an HTTP client would not send. */
+    private static int status(URI server, String path, String... headers) throws IOException {
+        try (Socket socket = new Socket(server.getHost(), server.getPort())) {
+            String request =
+                    "GET " + path + " HTTP/1.1\r\n" + String.join("\r\n", headers) + "\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return Integer.parseInt(
+                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split(" ")[1]);
+        }
+    }
+
+    @Test
+    void onlyItsOwnPageWithTheTokenIsLetInAndNoFileIsServed() throws Exception {
+        try (Reviewed review = serve()) {
+            URI server = review.address;
+            String page = server.getPath();
+            String host = "Host: " + server.getAuthority();
+            assertThat(status(server, page, host, "Origin: http://" + server.getAuthority()))
+                    .isEqualTo(200);
+            assertThat(status(server, page, "Host: localhost:9000"))
+                    .as("through a tunnel")
+                    .isEqualTo(200);
+
+            assertThat(status(server, "/", host)).isEqualTo(403);
+            assertThat(status(server, "/api/state?since=0", host)).isEqualTo(403);
+            assertThat(status(server, "/" + "A".repeat(page.length() - 2) + "/", host))
+                    .isEqualTo(403);
+            assertThat(status(server, page, "Host: other.example:" + server.getPort()))
+                    .isEqualTo(403);
+            assertThat(status(server, page, "Host: 127.0.0.1.other.example")).isEqualTo(403);
+            assertThat(status(server, page, host, "Origin: http://other.example"))
+                    .isEqualTo(403);
+            assertThat(status(server, page, host, "Origin: http://127.0.0.1:1")).isEqualTo(403);
+            assertThat(status(server, page, host, "Origin: null")).isEqualTo(403);
+
+            for (String path : List.of(
+                    "annotations.json",
+                    "review/../build.properties",
+                    "review/%2e%2e/build.properties",
+                    "review/Guard.class",
+                    "api/edit")) {
+                assertThat(status(server, page + path, host)).as(path).isIn(400, 404);
+            }
+            assertThat(review.get("").headers().firstValue("Content-Security-Policy"))
+                    .hasValueSatisfying(
+                            policy -> assertThat(policy).contains("default-src 'none'", "frame-ancestors 'none'"));
+        }
+    }
+
+    @Test
+    void theCommandRefusesWhatItCannotServe() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            Outputs.Run busy =
+                    Outputs.run(List.of("review", out.toString(), "--serve", "--port", "" + taken.getLocalPort()));
+            assertThat(busy.exitCode()).isEqualTo(2);
+            assertThat(busy.err())
+                    .contains("cannot listen on 127.0.0.1:" + taken.getLocalPort())
+                    .hasLineCount(1);
+        }
+        assertThat(Outputs.run(List.of("review", folder.toString(), "--serve")).err())
+                .contains("no run.json there");
+        assertThat(Outputs.run(List.of("review", out.toString(), "--port", "80"))
+                        .err())
+                .contains("--port needs --serve");
+    }
+}

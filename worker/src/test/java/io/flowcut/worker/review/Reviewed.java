@@ -1,0 +1,152 @@
+package io.flowcut.worker.review;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.config.ConfigSchema;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.run.Outputs;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+
+/** An output folder under review, and requests as its page makes them. */
+final class Reviewed implements AutoCloseable {
+    static final String FIRST = "seed5-00000";
+    static final String SECOND = "seed5-00001";
+
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    final URI address;
+    private final Runnable stop;
+
+    /** A server that the caller stops. */
+    Reviewed(URI address) {
+        this.address = address;
+        stop = () -> {};
+    }
+
+    /** Starts a server in this process. */
+    Reviewed(String out, String... settings) {
+        FlowCutConfig config = new ConfigLoader(new ConfigSchema(), Map.of()).load(Optional.empty(), List.of(settings));
+        ReviewServer server = ReviewServer.start(config, out, "127.0.0.1", 0);
+        address = server.address();
+        stop = server::close;
+    }
+
+    /** Writes the true labels of two videos with two objects and six frames each. */
+    static Path generate(Path out, String size) {
+        succeed(
+                "generate",
+                "--clips",
+                "2",
+                "--seed",
+                "5",
+                "--frames",
+                "6",
+                "--objects",
+                "2",
+                "--size",
+                size,
+                "--out",
+                out.toString());
+        return out;
+    }
+
+    static Outputs.Run succeed(String... arguments) {
+        Outputs.Run run = Outputs.run(List.of(arguments));
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run;
+    }
+
+    /** The tracks of a video in a YouTube-VIS file, by their number. */
+    static Map<Integer, JsonNode> tracks(Path file, String video) throws IOException {
+        JsonNode labels = Json.COMPACT.readTree(file.toFile());
+        Map<Integer, JsonNode> tracks = new TreeMap<>();
+        for (JsonNode one : labels.get("videos")) {
+            for (JsonNode track : labels.get("annotations")) {
+                if (one.at("/file_names/0").asText().startsWith(video + "/")
+                        && track.get("video_id").equals(one.get("id"))) {
+                    tracks.put(track.get("track_id").asInt(), track);
+                }
+            }
+        }
+        return tracks;
+    }
+
+    static void await(String what, Callable<Boolean> condition) throws Exception {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.call()) {
+            assertThat(System.nanoTime() - end).as("waiting for " + what).isNegative();
+            Thread.sleep(20);
+        }
+    }
+
+    HttpResponse<String> get(String path) throws Exception {
+        return CLIENT.send(
+                HttpRequest.newBuilder(URI.create(address + path)).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    HttpResponse<String> post(String name, Object body) throws Exception {
+        String json = body instanceof String text ? text : Json.COMPACT.writeValueAsString(body);
+        return CLIENT.send(
+                HttpRequest.newBuilder(address.resolve("api/" + name))
+                        .POST(HttpRequest.BodyPublishers.ofString(json))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    static JsonNode json(HttpResponse<String> response) throws IOException {
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return Json.COMPACT.readTree(response.body());
+    }
+
+    JsonNode state() throws Exception {
+        return json(get("api/state?since=0"));
+    }
+
+    /** A video as the player gets it. */
+    JsonNode video(String id) throws Exception {
+        return json(get("api/video?video=" + id));
+    }
+
+    /** Some tracks of a video as it is now. */
+    Edit.Target target(String video, Integer... tracks) throws Exception {
+        return new Edit.Target(video, video(video).get("revision").asText(), List.of(tracks));
+    }
+
+    HttpResponse<String> send(Edit.Action action, Edit.Target... targets) throws Exception {
+        return post("edit", new Review.Save(new Edit(action, List.of(targets)), 0));
+    }
+
+    /** Saves an edit, and returns the number by which it is undone. */
+    long edit(Edit.Action action, String video, Integer... tracks) throws Exception {
+        return json(send(action, target(video, tracks))).get("step").asLong();
+    }
+
+    HttpResponse<String> undo(long step) throws Exception {
+        return post("undo", new Review.Undo(step, 0));
+    }
+
+    void awaitLabels() throws Exception {
+        await("the labels", () -> !state().get("pending").asBoolean());
+    }
+
+    @Override
+    public void close() {
+        stop.run();
+    }
+}
