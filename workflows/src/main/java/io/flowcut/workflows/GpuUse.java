@@ -2,6 +2,7 @@ package io.flowcut.workflows;
 
 import io.flowcut.workflows.config.ChunkSteps.Step;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.ChunkActivities;
 import io.flowcut.workflows.video.ClassActivities;
 import io.flowcut.workflows.video.StepStats;
 import java.util.Arrays;
@@ -26,6 +27,9 @@ public record GpuUse(double seconds, long frames, long lost) {
                 .filter(config::onGpuQueue)
                 .map(Step::label)
                 .collect(Collectors.toCollection(HashSet::new));
+        if (config.onGpuQueue(Step.FLOW)) {
+            onGpu.add(ChunkActivities.TOKENS);
+        }
         if (config.classes().byText()) {
             onGpu.add(ClassActivities.EMBEDDINGS);
         }

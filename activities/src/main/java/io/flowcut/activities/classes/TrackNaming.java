@@ -3,6 +3,7 @@ package io.flowcut.activities.classes;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackClass;
 import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.Sha256;
@@ -53,38 +54,41 @@ public final class TrackNaming {
      * @throws FlowCutException of type LostArtifact when an embedding is not stored
      */
     public VideoResult process(VideoResult video, Encoder encoder) {
-        long start = System.nanoTime();
-        ClassEmbeddings classes = new ClassEmbeddings(store, config.classes(), encoder);
-        List<ArtifactRef> tracks = new TrackEmbeddings(store, video, encoder).stored();
-        List<ArtifactRef> sources = Stream.of(List.of(video.tracks(), classes.definitions()), classes.stored(), tracks)
-                .flatMap(List::stream)
-                .toList();
-        StepKey key = key(STEP, video)
-                .input(digest(sources))
-                .input("at least " + config.classes().minSimilarity() + ", keep " + keepsUnnamed());
-        Optional<ArtifactRef> known = find(key);
-        ArtifactRef named = known.orElseGet(() -> compute(
-                key,
-                video,
-                tracks.stream()
-                        .map(track -> StoredJson.read(store, track, Embedding.class))
-                        .toList(),
-                classes.classifier()));
-        ModelUse model = encoder.model();
-        return result(video, named, model.name(), classes.definitions(), sources)
-                .after(stats(STEP, video, known, start).with(List.of(model)));
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            ClassEmbeddings classes = new ClassEmbeddings(store, config.classes(), encoder);
+            List<ArtifactRef> tracks = new TrackEmbeddings(store, video, encoder).stored();
+            List<ArtifactRef> sources = Stream.of(
+                            List.of(video.tracks(), classes.definitions()), classes.stored(), tracks)
+                    .flatMap(List::stream)
+                    .toList();
+            StepKey key = key(STEP, video)
+                    .input(digest(sources))
+                    .input("at least " + config.classes().minSimilarity() + ", keep " + keepsUnnamed());
+            Optional<ArtifactRef> known = find(key);
+            ArtifactRef named = known.orElseGet(() -> compute(
+                    key,
+                    video,
+                    tracks.stream()
+                            .map(track -> StoredJson.read(store, track, Embedding.class))
+                            .toList(),
+                    classes.classifier()));
+            ModelUse model = encoder.model();
+            return result(video, named, model.name(), classes.definitions(), sources)
+                    .after(stats(STEP, video, known, time).with(List.of(model)));
+        }
     }
 
     /** Names each track of a video that went through {@link #process} after the nearest centre. */
     VideoResult cluster(VideoResult video, Classifier centres, ArtifactRef storedCentres) {
-        long start = System.nanoTime();
-        Naming before = video.naming().orElseThrow();
-        StepKey key = key("clusters", video).input(before.embeddings()).input(storedCentres);
-        Optional<ArtifactRef> known = find(key);
-        ArtifactRef named = known.orElseGet(
-                () -> compute(key, video, JsonLines.read(store, before.embeddings(), Embedding.class), centres));
-        return result(video, named, before.model(), before.classes(), List.of(before.sources(), storedCentres))
-                .after(stats(key.step(), video, known, start));
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            Naming before = video.naming().orElseThrow();
+            StepKey key = key("clusters", video).input(before.embeddings()).input(storedCentres);
+            Optional<ArtifactRef> known = find(key);
+            ArtifactRef named = known.orElseGet(
+                    () -> compute(key, video, JsonLines.read(store, before.embeddings(), Embedding.class), centres));
+            return result(video, named, before.model(), before.classes(), List.of(before.sources(), storedCentres))
+                    .after(stats(key.step(), video, known, time));
+        }
     }
 
     private boolean keepsUnnamed() {
@@ -160,9 +164,9 @@ public final class TrackNaming {
                 Optional.of(new Naming(model, classes, named.embeddings(), kept, named.leftOut())));
     }
 
-    private static StepStats stats(String step, VideoResult video, Optional<ArtifactRef> known, long start) {
+    private static StepStats stats(String step, VideoResult video, Optional<ArtifactRef> known, SharedTime.Share time) {
         int frames = video.info().view().frames();
         int reused = known.isPresent() ? frames : 0;
-        return new StepStats(step, frames - reused, reused, (System.nanoTime() - start) * 1e-9);
+        return new StepStats(step, frames - reused, reused, time.seconds());
     }
 }

@@ -48,7 +48,7 @@ public record MovingTokens(int rows, int columns, float[] values) {
     }
 
     private static List<MovingTokens> ofShot(List<FlowPair> flows, List<FrameTokens> pictures, PlaneFilter filter) {
-        Optional<TokenScores> scores = TokenScores.of(flows, pictures, InstancesConfig.DEFAULT, filter);
+        Optional<TokenScores> scores = TokenScores.of(flows, pictures, InstancesConfig.DEFAULT, filter, () -> {});
         List<MovingTokens> moving = new ArrayList<>(pictures.size());
         for (int t = 0; t < pictures.size(); t++) {
             FrameTokens frame = pictures.get(t);

@@ -20,6 +20,7 @@ public record ShotForeground(
      * Looks at a shot.
      *
      * @param background has its images
+     * @param passed is run after motion, the graph and the background, as far as they are reached
      * @return empty where nothing moves
      */
     public static Optional<ShotForeground> of(
@@ -27,8 +28,9 @@ public record ShotForeground(
             List<FrameTokens> tokens,
             Background background,
             InstancesConfig config,
-            PlaneFilter filter) {
-        return TokenScores.of(flows, tokens, config, filter).map(scores -> {
+            PlaneFilter filter,
+            Runnable passed) {
+        return TokenScores.of(flows, tokens, config, filter, passed).map(scores -> {
             FrameTokens first = tokens.get(0);
             float[][] objects = new float[tokens.size()][];
             for (int t = 0; t < objects.length; t++) {
@@ -38,6 +40,7 @@ public record ShotForeground(
                     ? background.process(
                             objects, scores.evidence(), flows.get(0).forward().orElseThrow())
                     : new float[objects.length][objects[0].length];
+            passed.run();
             return new ShotForeground(first.rows(), first.columns(), scores, background, objects, behind);
         });
     }

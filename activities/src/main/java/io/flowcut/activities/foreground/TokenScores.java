@@ -26,11 +26,17 @@ public record TokenScores(List<Evidence> evidence, float[][] values, double bord
     /**
      * Looks at a shot.
      *
+     * @param passed is run when motion is measured, and when the graph has spread it
      * @return empty where nothing moves
      */
     static Optional<TokenScores> of(
-            List<FlowPair> flows, List<FrameTokens> tokens, InstancesConfig config, PlaneFilter filter) {
+            List<FlowPair> flows,
+            List<FrameTokens> tokens,
+            InstancesConfig config,
+            PlaneFilter filter,
+            Runnable passed) {
         List<Evidence> evidence = new MotionEvidence(filter).process(flows, tokens);
+        passed.run();
         double sum = 0;
         for (Evidence frame : evidence) {
             for (float value : frame.moving()) {
@@ -45,6 +51,7 @@ public record TokenScores(List<Evidence> evidence, float[][] values, double bord
         float[][] values =
                 scores.process(config.uses(Part.GRAPH) ? new ShotGraph(tokens, filter)::spread : (own, trust) -> own);
         double border = Math.max(filter.border(values), LEAST_BORDER * scores.ofMoving(values));
+        passed.run();
         return Optional.of(new TokenScores(evidence, values, border));
     }
 }

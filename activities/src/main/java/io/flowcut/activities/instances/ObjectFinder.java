@@ -4,6 +4,7 @@ import io.flowcut.activities.foreground.FusionNetwork;
 import io.flowcut.activities.foreground.ShotChanges;
 import io.flowcut.activities.step.FrameRunner;
 import io.flowcut.activities.step.Records;
+import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.RecordStore;
 import io.flowcut.activities.storage.StepKey;
@@ -19,7 +20,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -74,22 +77,22 @@ public final class ObjectFinder {
      *
      * @param chunks all chunks, in the order of the video
      * @param search without it only shots are found
-     * @param progress is told the frames whose objects are found
+     * @param progress is told the frames whose objects are found; one that has passed half of the search counts a half
      */
     public ObjectsFound process(List<Chunk> chunks, Optional<Search> search, StepProgress progress) {
-        long start = System.nanoTime();
-        int frames = chunks.get(chunks.size() - 1).frames().end();
-        boolean known = store.has(shotsKey.hex());
-        if (!known) {
-            findShots(chunks, frames, progress);
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            int frames = chunks.get(chunks.size() - 1).frames().end();
+            boolean known = store.has(shotsKey.hex());
+            if (!known) {
+                findShots(chunks, frames, progress.counting("frames searched for cuts", frames));
+            }
+            List<Integer> shots = shots();
+            int reused = known ? frames : 0;
+            if (search.isPresent()) {
+                reused = Math.min(reused, findObjects(chunks, parts(shots, frames), search.get(), progress));
+            }
+            return new ObjectsFound(shots, new StepStats(STEP, frames - reused, reused, time.seconds()));
         }
-        List<Integer> shots = shots();
-        int reused = known ? frames : 0;
-        if (search.isPresent()) {
-            reused = Math.min(reused, findObjects(chunks, parts(shots, frames), search.get(), progress));
-        }
-        double seconds = (System.nanoTime() - start) * 1e-9;
-        return new ObjectsFound(shots, new StepStats(STEP, frames - reused, reused, seconds));
     }
 
     /**
@@ -113,7 +116,7 @@ public final class ObjectFinder {
         try (VideoRecords records = new VideoRecords(store, chunks, 0)) {
             for (int t = 0; t < frames; t++) {
                 changes.add(records.flow(), records.tokens());
-                progress.finished(0);
+                progress.finished(t + 1);
             }
         }
         List<Integer> shots = changes.finish();
@@ -140,7 +143,14 @@ public final class ObjectFinder {
         AtomicInteger done = new AtomicInteger(first);
         try (VideoRecords records = new VideoRecords(store, chunks, first);
                 FrameSource source = search.video().get()) {
-            Runnable report = () -> progress.finished(done.get());
+            AtomicLong passed = new AtomicLong((long) PartStep.STAGES * first);
+            IntConsumer advance = frames -> {
+                // Parts are computed side by side, and the number must not go back.
+                synchronized (passed) {
+                    progress.finished((int) (passed.addAndGet(frames) / PartStep.STAGES));
+                }
+            };
+            Runnable report = () -> advance.accept(0);
             Consumer<byte[]> keep = part -> {
                 List<byte[]> masks = PartStep.frames(part);
                 found.addAll(masks.subList(Math.max(0, missing - done.get()), masks.size()));
@@ -149,7 +159,7 @@ public final class ObjectFinder {
                 report.run();
             };
             runner.runParts(
-                    new PartStep(parts, records, source, search.fusion(), search.config()),
+                    new PartStep(parts, records, source, search.fusion(), search.config(), advance),
                     parts.size(),
                     progress.attempt(),
                     keep,

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * The objects of each part of a video, a shot or a piece of a long one. Parts take the place of frames: each is looked at as a
@@ -28,23 +29,32 @@ final class PartStep implements FrameStep<PartStep.Input> {
     /** Bytes a frame of a part in work: flow, evidence, the two graphs and planes. */
     private static final long BYTES_PER_FRAME = 1_600_000;
 
+    /** What each frame passes: reading, motion, the graph, the background, fusion and instances. */
+    static final int STAGES = 6;
+
     private final List<FrameRange> parts;
     private final VideoRecords records;
     private final FrameSource source;
     private final Fusion fusion;
     private final InstancesConfig config;
+    private final IntConsumer passed;
     private int next;
 
     /** A part, with its images as its background sees them. */
     record Input(int first, List<FlowPair> flows, List<FrameTokens> tokens, Background background) {}
 
-    /** @param parts in order, without holes */
+    /**
+     * @param parts in order, without holes
+     * @param passed is told, by any thread, how many more frames have passed one of the {@link #STAGES}
+     */
     PartStep(
             List<FrameRange> parts,
             VideoRecords records,
             FrameSource source,
             FusionNetwork network,
-            InstancesConfig config) {
+            InstancesConfig config,
+            IntConsumer passed) {
+        this.passed = passed;
         this.config = config;
         fusion = new Fusion(network);
         this.parts = parts;
@@ -65,6 +75,7 @@ final class PartStep implements FrameStep<PartStep.Input> {
                 new Background(tokens.get(0).rows(), tokens.get(0).columns());
         for (int frame = frames.first(); frame < frames.end(); frame++) {
             background.add(source.read(frame));
+            passed.accept(1);
         }
         next = part + 1;
         return new Input(frames.first(), flows, tokens, background);
@@ -82,15 +93,21 @@ final class PartStep implements FrameStep<PartStep.Input> {
         List<FrameTokens> tokens = part.tokens();
         int height = Background.FINER * tokens.get(0).rows();
         int width = Background.FINER * tokens.get(0).columns();
-        Optional<ShotForeground> found = ShotForeground.of(part.flows(), tokens, part.background(), config, filter);
+        Optional<ShotForeground> found = ShotForeground.of(
+                part.flows(), tokens, part.background(), config, filter, () -> passed.accept(tokens.size()));
         if (found.isEmpty()) {
+            // It was read, and its motion measured.
+            passed.accept((STAGES - 2) * tokens.size());
             return Collections.nCopies(tokens.size(), new CoarseMasks(height, width, List.of()));
         }
         ShotForeground shot = found.get();
         float[][] objects =
                 config.uses(Part.FUSION) ? fusion.process(shot, part.flows(), tokens, filter) : shot.objects();
-        return new InstanceMasks(height, width, part.flows(), config, filter)
+        passed.accept(tokens.size());
+        List<CoarseMasks> masks = new InstanceMasks(height, width, part.flows(), config, filter)
                 .process(objects, shot.scores().evidence(), tokens, part.first());
+        passed.accept(tokens.size());
+        return masks;
     }
 
     /** One record for all frames: each one's after its length. */

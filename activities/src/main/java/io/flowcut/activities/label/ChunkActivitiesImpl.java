@@ -26,6 +26,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Flow, features, cuts and predictions of a chunk; flow and features stay in scratch. Thread-safe. */
@@ -77,13 +78,13 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
                             () -> methods.estimators().apply(config)),
                     scratch,
                     progress);
-            runner.run(
+            StepStats coarse = runner.run(
                     keys.coarseFlow(frames),
                     frames,
                     () -> new CoarseFlow(Records.open(scratch, flow), pairing),
                     store,
                     progress);
-            runner.run(
+            StepStats tokens = runner.run(
                     keys.tokens(frames),
                     frames,
                     () -> new TokensStep(
@@ -95,7 +96,10 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
                             methods.objectness(chunk.config())),
                     store,
                     progress);
-            return new FlowDone(stats.with(keys.models(Step.FLOW)), TaskQueues.scratch(scratch.id()));
+            return new FlowDone(
+                    stats.plus(StepStats.timed(stats.step(), coarse.seconds())).with(keys.models(Step.FLOW)),
+                    TaskQueues.scratch(scratch.id()),
+                    Optional.of(tokens));
         });
     }
 

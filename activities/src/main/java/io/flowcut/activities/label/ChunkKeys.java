@@ -27,6 +27,7 @@ import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.ChunkActivities;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
@@ -115,9 +116,12 @@ public final class ChunkKeys {
 
     /** The steps of a chunk with their models, without frames. */
     List<StepStats> steps() {
-        return config.steps().all().stream()
+        List<StepStats> steps = new ArrayList<>(config.steps().all().stream()
                 .map(step -> new StepStats(step.label(), 0, 0, 0).with(models(step)))
-                .toList();
+                .toList());
+        // They follow flow, which is first.
+        steps.add(1, new StepStats(ChunkActivities.TOKENS, 0, 0, 0));
+        return steps;
     }
 
     /** What a step computes with. */

@@ -6,6 +6,7 @@ import io.flowcut.activities.classes.TrackClusters;
 import io.flowcut.activities.classes.TrackEmbeddings;
 import io.flowcut.activities.classes.TrackNaming;
 import io.flowcut.activities.step.ActivityBoundary;
+import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
@@ -54,16 +55,17 @@ public final class ClassActivitiesImpl implements ClassActivities {
         ClassesConfig config = request.config().classes();
         VideoInfo info = request.video().info();
         return ActivityBoundary.call(progress -> {
-            long start = System.nanoTime();
-            try (Encoder encoder = encoders.apply(config)) {
+            try (SharedTime.Share time = SharedTime.PROCESS.begin();
+                    Encoder encoder = encoders.apply(config)) {
                 synchronized (embeddingClasses) {
-                    new ClassEmbeddings(store, config, encoder).compute(progress);
+                    new ClassEmbeddings(store, config, encoder)
+                            .compute(progress.tally("classes and examples embedded"));
                 }
                 TrackEmbeddings tracks = new TrackEmbeddings(store, request.video(), encoder);
                 int frames = info.view().frames();
                 int reused = request.video().trackCount() > 0 && tracks.areStored() ? frames : 0;
-                tracks.compute(() -> videos.apply(info), progress);
-                return new StepStats(EMBEDDINGS, frames - reused, reused, (System.nanoTime() - start) * 1e-9);
+                tracks.compute(() -> videos.apply(info), progress.tally("frames and batches of tracks embedded"));
+                return new StepStats(EMBEDDINGS, frames - reused, reused, time.seconds());
             }
         });
     }
@@ -79,7 +81,7 @@ public final class ClassActivitiesImpl implements ClassActivities {
 
     @Override
     public ArtifactRef clusterTracks(ClusterRequest request) {
-        return ActivityBoundary.call(
-                progress -> new TrackClusters(store).process(request.outcomes(), request.config(), progress));
+        return ActivityBoundary.call(progress -> new TrackClusters(store)
+                .process(request.outcomes(), request.config(), progress.tally("passes over videos")));
     }
 }

@@ -6,6 +6,7 @@ import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.step.ActivityBoundary;
+import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileSystem;
@@ -21,6 +22,7 @@ import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.HashSet;
@@ -65,22 +67,31 @@ public final class DatasetActivitiesImpl implements DatasetActivities {
     }
 
     @Override
-    public void exportMasks(ExportRequest request) {
-        ActivityBoundary.call(progress -> {
-            VideoResult video = CheckedTracks.applyQuickly(
-                    outputs, request.output(), request.video(), request.config().matching(), store);
-            return export.process(video, new OutputFolder(outputs, request.output()), progress);
+    public StepStats exportMasks(ExportRequest request) {
+        return ActivityBoundary.call(progress -> {
+            try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+                VideoResult video = CheckedTracks.applyQuickly(
+                        outputs,
+                        request.output(),
+                        request.video(),
+                        request.config().matching(),
+                        store);
+                export.process(video, new OutputFolder(outputs, request.output()), progress);
+                return StepStats.timed("export", time.seconds());
+            }
         });
     }
 
     @Override
     public DatasetResult assemble(AssembleRequest request) {
         return ActivityBoundary.call(progress -> {
-            OutputFolder output = new OutputFolder(outputs, request.output());
-            CheckedTracks checked = new CheckedTracks(outputs, request.output());
-            DatasetResult result = assembly.process(request, output, checked, progress);
-            completeMasks(request, result, output, checked, progress);
-            return result;
+            try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+                OutputFolder output = new OutputFolder(outputs, request.output());
+                CheckedTracks checked = new CheckedTracks(outputs, request.output());
+                DatasetResult result = assembly.process(request, output, checked, progress);
+                completeMasks(request, result, output, checked, progress);
+                return result.after(StepStats.timed("assemble", time.seconds()));
+            }
         });
     }
 
@@ -95,12 +106,13 @@ public final class DatasetActivitiesImpl implements DatasetActivities {
             CheckedTracks checked,
             StepProgress progress) {
         Location folder = Location.of(request.output());
-        WrittenMasks written = new WrittenMasks(outputs, folder);
+        WrittenMasks written = new WrittenMasks(outputs, folder, progress);
         Set<String> others = new HashSet<>(written.videos());
+        StepProgress counted = progress.tally("folders of masks checked");
         for (VideoResult video : outcomes.labelled(result.outcomes())) {
             VideoInfo info = video.info();
             others.remove(info.source().videoId());
-            progress.finished(0);
+            counted.finished(0);
             boolean whole = written.count(info) == info.labelled().count();
             if (!whole || (checked.has(info) && !checked.wereFoundQuickly(info, written.oldest(info)))) {
                 export.process(video, output, progress);

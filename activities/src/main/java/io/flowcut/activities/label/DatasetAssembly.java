@@ -35,7 +35,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +57,7 @@ public final class DatasetAssembly {
      * Writes the dataset.
      *
      * @param checked what people corrected, which takes the place of what was found
-     * @param progress is told the videos that were passed, four times over
+     * @param progress is told the videos, tracks and segments that were written
      * @throws FlowCutException of type BadInput when no video was labelled
      */
     public DatasetResult process(
@@ -71,7 +70,7 @@ public final class DatasetAssembly {
      *
      * @param labelledBy how the labels were made
      * @param checked what people corrected, which takes the place of what was found
-     * @param progress is told the videos that were passed, four times over
+     * @param progress is told the videos, tracks and segments that were written
      * @throws FlowCutException of type BadInput when no video was labelled
      */
     public DatasetResult process(
@@ -90,8 +89,8 @@ public final class DatasetAssembly {
             throw badInput(request.name(), number + what + totals.firstFailure());
         }
         Iterable<VideoResult> videos = outcomes.labelled(corrected);
-        AtomicInteger videosPassed = new AtomicInteger();
-        Runnable passed = () -> progress.finished(videosPassed.incrementAndGet());
+        StepProgress entries = progress.tally("entries written");
+        Runnable passed = () -> entries.finished(0);
         checked.write();
         checked.unapplied().forEach(totals::warnFirst);
         output.tidy("");
@@ -191,6 +190,7 @@ public final class DatasetAssembly {
                                 VideoParts.within(range, track),
                                 checkedIds.contains(track.id()));
                         totals.count(track.className());
+                        passed.run();
                     }
                 }
                 number += ranges.size();
@@ -224,6 +224,7 @@ public final class DatasetAssembly {
                                 files,
                                 info.source().videoId(),
                                 frames);
+                        passed.run();
                     }
                 }
                 passed.run();
@@ -235,6 +236,7 @@ public final class DatasetAssembly {
                         Segment next = segments.next();
                         segment++;
                         writer.objects(segment, next);
+                        passed.run();
                     }
                 }
                 passed.run();

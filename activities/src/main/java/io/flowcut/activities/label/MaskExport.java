@@ -36,7 +36,7 @@ public final class MaskExport {
     /**
      * Writes the pictures of a video, in place of earlier ones.
      *
-     * @param progress is told the finished frames
+     * @param progress is told the tracks that were read, and then the finished frames
      * @return number of pictures
      */
     public int process(VideoResult video, OutputFolder output, StepProgress progress) {
@@ -44,11 +44,12 @@ public final class MaskExport {
         String folder = OutputNames.MASKS + "/"
                 + SafeNames.require(video.info().source().videoId(), "video id") + "/";
         output.tidy(OutputNames.MASKS + "/" + video.info().source().videoId());
-        LayeredMasks masks = masks(video, frameNames.size());
+        LayeredMasks masks = masks(video, frameNames.size(), progress.counting("tracks read", video.trackCount()));
         int[] labelled = video.info().labelled().frames().toArray();
+        StepProgress written = progress.counting("masks written", labelled.length);
         for (int i = 0; i < labelled.length; i++) {
             output.write(folder + frameNames.get(labelled[i]) + ".png", png.encode(masks.paint(labelled[i])));
-            progress.finished(i + 1);
+            written.finished(i + 1);
         }
         return labelled.length;
     }
@@ -64,10 +65,11 @@ public final class MaskExport {
                         .collect(Collectors.toSet()));
     }
 
-    private LayeredMasks masks(VideoResult video, int frames) {
+    private LayeredMasks masks(VideoResult video, int frames, StepProgress progress) {
         LayeredMasks masks = new LayeredMasks(video.info().width(), video.info().height(), frames);
         try (JsonLines.Reader<Track> tracks = JsonLines.open(store, video.tracks(), Track.class)) {
-            while (tracks.hasNext()) {
+            for (int read = 0; tracks.hasNext(); read++) {
+                progress.finished(read);
                 Track track = tracks.next();
                 if (track.id() <= MAX_ID) {
                     masks.add(track.id(), track.masks());

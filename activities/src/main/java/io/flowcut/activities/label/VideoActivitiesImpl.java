@@ -13,6 +13,7 @@ import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.step.FrameRunner;
 import io.flowcut.activities.step.Lending;
 import io.flowcut.activities.step.Records;
+import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.StepKey;
@@ -63,7 +64,12 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     @Override
     public VideoInfo probe(VideoSource source) {
-        return ActivityBoundary.call(progress -> prober.probe(source, progress::finished));
+        return ActivityBoundary.call(progress -> {
+            try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+                VideoInfo info = prober.probe(source, progress);
+                return info.probedIn(time.seconds());
+            }
+        });
     }
 
     @Override
@@ -183,7 +189,8 @@ public final class VideoActivitiesImpl implements VideoActivities {
                             sources,
                             new ObjectFinder(store, runner, keys.shots()).shots(),
                             video.config(),
-                            progress);
+                            progress.counting(
+                                    "frames matched", video.video().view().frames()));
         });
     }
 }

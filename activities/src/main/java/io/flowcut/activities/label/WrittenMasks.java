@@ -1,5 +1,6 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
@@ -17,9 +18,11 @@ public final class WrittenMasks {
 
     private record Folder(int files, Instant oldest) {}
 
-    public WrittenMasks(FileSystem files, Location output) {
+    public WrittenMasks(FileSystem files, Location output, StepProgress progress) {
+        StepProgress counted = progress.tally("masks counted");
         Location masks = output.resolve(OutputNames.MASKS);
         files.walk(masks, file -> {
+            counted.finished(0);
             String path = file.location().in(masks);
             if (path.endsWith(".png") && path.contains("/")) {
                 folders.merge(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.FrameMasksCodec;
 import io.flowcut.activities.step.ChunkedRecords;
+import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;
@@ -68,27 +69,27 @@ public final class VideoMatching {
      */
     public MatchingResult process(
             VideoInfo video, Sources sources, List<Integer> shots, PipelineConfig config, StepProgress progress) {
-        long start = System.nanoTime();
-        Sha256 masks = new Sha256();
-        sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
-        String key = StepKey.of(STEP, VERSION)
-                .input(masks.hex())
-                .input(video.source().videoId())
-                .config(config.matching())
-                .hex();
-        Optional<Found> known = find(key);
-        Found found = known.isPresent() ? known.get() : compute(video, sources, shots, config, progress, key);
-        int frames = video.view().frames();
-        int reused = known.isPresent() ? frames : 0;
-        double seconds = (System.nanoTime() - start) * 1e-9;
-        return new MatchingResult(
-                found.chunks(),
-                found.tracks(),
-                found.segments(),
-                found.counts().masks(),
-                found.counts().tracks(),
-                found.counts().segments(),
-                new StepStats(STEP, frames - reused, reused, seconds));
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            Sha256 masks = new Sha256();
+            sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
+            String key = StepKey.of(STEP, VERSION)
+                    .input(masks.hex())
+                    .input(video.source().videoId())
+                    .config(config.matching())
+                    .hex();
+            Optional<Found> known = find(key);
+            Found found = known.isPresent() ? known.get() : compute(video, sources, shots, config, progress, key);
+            int frames = video.view().frames();
+            int reused = known.isPresent() ? frames : 0;
+            return new MatchingResult(
+                    found.chunks(),
+                    found.tracks(),
+                    found.segments(),
+                    found.counts().masks(),
+                    found.counts().tracks(),
+                    found.counts().segments(),
+                    new StepStats(STEP, frames - reused, reused, time.seconds()));
+        }
     }
 
     private Optional<Found> find(String key) {

@@ -75,6 +75,11 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
         report(soFar);
     }
 
+    @Override
+    public StepProgress counting(String what, long total) {
+        return new WorkProgress(what, total, this::report);
+    }
+
     /**
      * Reports details of any kind, as {@link #finished} reports frames.
      *

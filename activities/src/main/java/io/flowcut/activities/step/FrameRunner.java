@@ -54,7 +54,7 @@ public final class FrameRunner {
             Supplier<? extends FrameStep<I>> steps,
             RecordStore store,
             StepProgress progress) {
-        try (SharedTime.Share time = workers.time().begin()) {
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             int reused = store.has(key.hex()) ? frames.size() : 0;
             if (reused == 0) {
                 compute(key, frames, steps, store, progress, time);
@@ -81,7 +81,7 @@ public final class FrameRunner {
             return new StepStats(key.step(), 0, frames.size(), 0);
         }
         acquire(bytes, () -> progress.finished(0));
-        try (SharedTime.Share time = workers.time().begin()) {
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             List<byte[]> records =
                     step.apply(done -> progress.done(new StepStats(key.step(), done, 0, time.seconds())));
             store.write(key.hex(), out -> {

@@ -21,7 +21,6 @@ public final class FrameWorkers implements AutoCloseable {
     private final int threads;
     private final long limit;
     private final AtomicLong order = new AtomicLong();
-    private final SharedTime time = new SharedTime();
     private long used;
     private long peak;
     private int waiting;
@@ -76,11 +75,6 @@ public final class FrameWorkers implements AutoCloseable {
     /** Frames that are computed at a time; 0 for those of {@link #none}. */
     int threads() {
         return threads;
-    }
-
-    /** The time of this process, for the steps that it works at. */
-    SharedTime time() {
-        return time;
     }
 
     /** @param place of the step, see {@link FrameStep#place} */

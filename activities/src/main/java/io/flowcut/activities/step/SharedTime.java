@@ -4,15 +4,19 @@ package io.flowcut.activities.step;
  * Shares the time of this process out among the steps in work. Added up over all steps, it is the time in which the process had
  * work: what its machine cost. Thread-safe.
  */
-final class SharedTime {
+public final class SharedTime {
+    public static final SharedTime PROCESS = new SharedTime();
+
     private int steps;
     /** Seconds that a step has got that was there from the beginning. */
     private double seconds;
 
     private long last = System.nanoTime();
 
+    private SharedTime() {}
+
     /** A step that begins now. */
-    synchronized Share begin() {
+    public synchronized Share begin() {
         proceed();
         steps++;
         return new Share(seconds);
@@ -27,14 +31,14 @@ final class SharedTime {
     }
 
     /** The share of a step, until it is closed. */
-    final class Share implements AutoCloseable {
+    public final class Share implements AutoCloseable {
         private final double before;
 
         private Share(double before) {
             this.before = before;
         }
 
-        double seconds() {
+        public double seconds() {
             synchronized (SharedTime.this) {
                 proceed();
                 return seconds - before;

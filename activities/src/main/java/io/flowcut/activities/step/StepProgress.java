@@ -1,6 +1,8 @@
 package io.flowcut.activities.step;
 
 import io.flowcut.workflows.video.StepStats;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 
 /** How a running step reports how far it is, and learns that it shall stop. */
 public interface StepProgress {
@@ -15,6 +17,24 @@ public interface StepProgress {
     /** The same, with all that a step has done so far: what is known of it when its host is lost. */
     default void done(StepStats soFar) {
         finished(soFar.computed());
+    }
+
+    /** Progress of the same step whose numbers are shown to users as {@link Work} of this kind. */
+    default StepProgress counting(String what, long total) {
+        return this;
+    }
+
+    /** The same for a file that is read; it takes the bytes so far. */
+    default LongConsumer countingBytes(String what, long total) {
+        StepProgress megabytes = counting("MB " + what, total / 1_000_000);
+        return bytes -> megabytes.finished((int) (bytes / 1_000_000));
+    }
+
+    /** The same for work that has no numbers of its own: each report counts as one. */
+    default StepProgress tally(String what) {
+        StepProgress counted = counting(what, 0);
+        AtomicInteger reports = new AtomicInteger();
+        return any -> counted.finished(reports.incrementAndGet());
     }
 
     /** Which attempt at the step this is, from 1. */

@@ -107,6 +107,11 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     }
 
     @Override
+    public void replaceFolder(Location from, Location to, Runnable moved) {
+        of(from).replaceFolder(from, to, moved);
+    }
+
+    @Override
     public void delete(Collection<Location> files) {
         files.stream().findFirst().ifPresent(first -> of(first).delete(files));
     }

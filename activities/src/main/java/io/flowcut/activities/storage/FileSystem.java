@@ -93,6 +93,11 @@ public interface FileSystem {
      */
     void replaceFolder(Location from, Location to);
 
+    /** The same. Where files are moved one by one, {@code moved} is run after each, by any thread. */
+    default void replaceFolder(Location from, Location to, Runnable moved) {
+        replaceFolder(from, to);
+    }
+
     /** Deletes files; those that are not there do not matter. */
     void delete(Collection<Location> files);
 

@@ -232,6 +232,11 @@ final class S3Files implements FileSystem {
     /** {@inheritDoc} Nothing can be renamed in S3: each file is replaced at once, the set of them is not. */
     @Override
     public void replaceFolder(Location from, Location to) {
+        replaceFolder(from, to, () -> {});
+    }
+
+    @Override
+    public void replaceFolder(Location from, Location to, Runnable moved) {
         List<Entry> sources = new ArrayList<>();
         walk(from, sources::add);
         if (sources.isEmpty()) {
@@ -244,10 +249,10 @@ final class S3Files implements FileSystem {
             String there = others.remove(to.resolve(source.location().in(from)));
             return there != null && there.equals(source.stamp());
         });
-        Parallel.forEach(
-                COPIED_AT_A_TIME,
-                sources,
-                source -> copy(source, to.resolve(source.location().in(from))));
+        Parallel.forEach(COPIED_AT_A_TIME, sources, source -> {
+            copy(source, to.resolve(source.location().in(from)));
+            moved.run();
+        });
         delete(others.keySet());
     }
 

@@ -61,23 +61,24 @@ public final class Sha256 {
 
     /** Adds the content of a file; {@code progress} is told of the bytes so far from time to time. */
     public Sha256 file(Path file, LongConsumer progress) throws IOException {
-        byte[] buffer = new byte[BUFFER];
-        long total = 0;
         try (InputStream in = Files.newInputStream(file)) {
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                digest.update(buffer, 0, read);
-                total += read;
-                progress.accept(total);
-            }
+            return stream(in, progress);
         }
-        return this;
     }
 
     /** Adds what is left of a stream. */
     public Sha256 stream(InputStream in) throws IOException {
+        return stream(in, bytes -> {});
+    }
+
+    /** The same, with progress as for a file. */
+    public Sha256 stream(InputStream in, LongConsumer progress) throws IOException {
         byte[] buffer = new byte[BUFFER];
+        long total = 0;
         for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
             digest.update(buffer, 0, read);
+            total += read;
+            progress.accept(total);
         }
         return this;
     }

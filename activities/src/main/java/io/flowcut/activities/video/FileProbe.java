@@ -1,5 +1,6 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Scratch;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.bytedeco.ffmpeg.avcodec.AVPacket;
@@ -37,20 +37,19 @@ final class FileProbe {
     private final FileSystem.Entry entry;
     private final String file;
     private final Selection selection;
-    private final IntConsumer framesSeen;
+    private final StepProgress progress;
     private final List<String> warnings = new ArrayList<>();
     private long[] timestamps = new long[1024];
     private final BitSet keyFrames = new BitSet();
     private int frames;
     private boolean seekable = true;
 
-    /** @param framesSeen is told of the number of frames done, now and then with no new one */
-    FileProbe(Storage storage, FileSystem.Entry entry, Selection selection, IntConsumer framesSeen) {
+    FileProbe(Storage storage, FileSystem.Entry entry, Selection selection, StepProgress progress) {
         this.storage = storage;
         this.entry = entry;
         this.file = entry.location().toString();
         this.selection = selection;
-        this.framesSeen = framesSeen;
+        this.progress = progress;
     }
 
     /** What is done to find the frames. */
@@ -68,7 +67,7 @@ final class FileProbe {
         // A copy of a long video takes longer than a step may go without a sign of life.
         Path path = place.path()
                 .or(() -> storage.scratch()
-                        .fetch(storage.files(), place, bytes -> framesSeen.accept(0))
+                        .fetch(storage.files(), place, progress.countingBytes("fetched", entry.size()))
                         .map(Scratch.Copy::path))
                 .orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
         try (VideoDecoder decoder = new VideoDecoder(path, file, THREADS)) {
@@ -121,6 +120,7 @@ final class FileProbe {
     /** Notes the frame that the decoder holds, and all after it. */
     private void decode(VideoDecoder decoder, Optional<Survey> survey) {
         FrameSize size = decoder.size();
+        StepProgress decoded = progress.counting("frames decoded", Math.max(0, decoder.declaredFrames()));
         try (SmallPictureScaler scaler = new SmallPictureScaler()) {
             do {
                 if (warnings.isEmpty() && !decoder.size().equals(size)) {
@@ -131,7 +131,7 @@ final class FileProbe {
                 survey.ifPresent(
                         one -> one.add(scaler.process(decoder.frame(), size.turned(orientation)), orientation));
                 note(decoder.timestamp(), decoder.isKeyFrame());
-                framesSeen.accept(frames);
+                decoded.finished(frames);
             } while (decoder.next());
         }
         if (decoder.damaged() > 0) {
@@ -150,6 +150,7 @@ final class FileProbe {
     private boolean list(Path path, long first) {
         LongStream.Builder shown = LongStream.builder();
         Set<Long> keys = new HashSet<>();
+        StepProgress listed = progress.tally("frames listed");
         AVPacket packet = avcodec.av_packet_alloc();
         try (VideoContainer container = new VideoContainer(path, file)) {
             while (container.read(packet)) {
@@ -165,7 +166,7 @@ final class FileProbe {
                 if ((flags & avcodec.AV_PKT_FLAG_KEY) != 0 && !keys.add(timestamp)) {
                     return false;
                 }
-                framesSeen.accept(0);
+                listed.finished(0);
             }
         } finally {
             avcodec.av_packet_free(packet);
@@ -191,7 +192,9 @@ final class FileProbe {
 
     private String digest(Path path) {
         try {
-            return new Sha256().file(path, bytes -> framesSeen.accept(frames)).hex();
+            return new Sha256()
+                    .file(path, progress.countingBytes("hashed", entry.size()))
+                    .hex();
         } catch (IOException e) {
             throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the video file cannot be read", e);
         }

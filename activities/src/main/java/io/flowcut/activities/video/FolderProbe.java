@@ -1,5 +1,6 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Sha256;
@@ -9,7 +10,6 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,11 +59,12 @@ final class FolderProbe {
         }
     }
 
-    /** Probes; {@code framesSeen} is told of the number of frames done. */
-    VideoProber.Result probe(List<FileSystem.Entry> files, IntConsumer framesSeen) {
+    /** Probes; {@code progress} is told of the number of frames done. */
+    VideoProber.Result probe(List<FileSystem.Entry> files, StepProgress progress) {
+        StepProgress read = progress.counting("frames read", files.size());
         for (FileSystem.Entry entry : files) {
             add(entry.location());
-            framesSeen.accept(frames.size());
+            read.finished(frames.size());
         }
         if (frames.isEmpty()) {
             throw damaged.get(0);

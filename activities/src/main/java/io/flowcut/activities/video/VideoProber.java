@@ -1,5 +1,6 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,7 +105,7 @@ public final class VideoProber {
      */
     public record Length(LabelledFrames labelled, double rate) {}
 
-    /** Like {@link #probe(VideoSource, IntConsumer)} without progress. */
+    /** Like {@link #probe(VideoSource, StepProgress)} without progress. */
     public VideoInfo probe(VideoSource source) {
         return probe(source, frames -> {});
     }
@@ -113,12 +113,11 @@ public final class VideoProber {
     /**
      * Probes a video.
      *
-     * @param framesSeen told of the number of frames seen so far, after each frame, and with no new one while a file is
-     *     fetched or hashed; what it throws ends the probe
+     * @param progress is told the frames that were read, and the megabytes while a file is fetched or hashed; what it throws ends the probe
      * @throws FlowCutException of type BadInput that names the file: nothing there, no frames, a frame that is empty,
      *     truncated, damaged, too small or too large, a folder with frames of several sizes, a range or region that it does not have
      */
-    public VideoInfo probe(VideoSource source, IntConsumer framesSeen) {
+    public VideoInfo probe(VideoSource source, StepProgress progress) {
         FileSystem.Entry entry = entry(source);
         List<FileSystem.Entry> files = entry.folder() ? frames(source, entry.location()) : List.of(entry);
         ProbeCache.State state = cache.state(files, source.choice());
@@ -129,13 +128,13 @@ public final class VideoProber {
         Selection selection = new Selection(source, store);
         boolean whole = !source.settings().restricts();
         Function<Result, VideoInfo> finish = result -> {
-            ViewFinder.Found found = new ViewFinder(storage, source, result, framesSeen).process();
+            ViewFinder.Found found = new ViewFinder(storage, source, result, progress).process();
             cache.remember(state, found.probed(), found.index(), found.view());
             return found.probed().info(source, found.index(), found.view());
         };
         Function<FileProbe.Effort, Result> read = effort -> entry.folder()
-                ? new FolderProbe(storage, effort == FileProbe.Effort.DECODE, whole).probe(files, framesSeen)
-                : new FileProbe(storage, entry, selection, framesSeen).probe(effort);
+                ? new FolderProbe(storage, effort == FileProbe.Effort.DECODE, whole).probe(files, progress)
+                : new FileProbe(storage, entry, selection, progress).probe(effort);
         if (!whole) {
             Result listed = read.apply(FileProbe.Effort.LIST);
             // A wrong choice is refused here, and not taken for damage below.

@@ -1,5 +1,6 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
@@ -13,7 +14,6 @@ import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntConsumer;
 
 /** Decides the {@link View} of a video, from what the user chose and what a {@link Survey} detects in that. To be used once. */
 final class ViewFinder {
@@ -24,15 +24,15 @@ final class ViewFinder {
     private final VideoProber.Result whole;
     private final VideoInfo video;
     private final Selection selection;
-    private final IntConsumer framesSeen;
+    private final StepProgress progress;
 
     /** @param view the index of the view; empty where that is the video as it is */
     record Found(VideoProber.Probed probed, ArtifactRef index, Optional<ArtifactRef> view) {}
 
-    ViewFinder(Storage storage, VideoSource source, VideoProber.Result whole, IntConsumer framesSeen) {
+    ViewFinder(Storage storage, VideoSource source, VideoProber.Result whole, StepProgress progress) {
         this.storage = storage;
         this.whole = whole;
-        this.framesSeen = framesSeen;
+        this.progress = progress;
         selection = new Selection(source, storage.artifacts());
         video = new VideoInfo(
                 source,
@@ -62,11 +62,12 @@ final class ViewFinder {
     private Survey survey(View.Layout layout) {
         Survey survey = new Survey();
         View view = new View(layout.starts(), layout);
+        StepProgress surveyed = progress.counting("frames surveyed", view.frames());
         try (FrameSource frames =
                 new ViewFrames(side -> VideoIndex.open(video, storage, side), view, WorkingFrames.REDUCED)) {
             for (int frame = 0; frame < view.frames(); frame++) {
                 survey.add(SmallPicture.of(frames.read(frame)), Orientation.AS_STORED);
-                framesSeen.accept(frame + 1);
+                surveyed.finished(frame + 1);
             }
         }
         return survey;

@@ -34,8 +34,8 @@ public final class CuesWriter {
     /** Writes nothing of a clip in which nothing moves: the network is not asked about such. */
     private static void write(SeenShot clip, Path file) throws IOException {
         try (PlaneFilter filter = new PlaneFilter()) {
-            Optional<ShotForeground> shot =
-                    ShotForeground.of(clip.cells(), clip.tokens(), clip.background(), InstancesConfig.DEFAULT, filter);
+            Optional<ShotForeground> shot = ShotForeground.of(
+                    clip.cells(), clip.tokens(), clip.background(), InstancesConfig.DEFAULT, filter, () -> {});
             if (shot.isPresent()) {
                 write(shot.get(), new Cues(shot.get(), clip.cells(), clip.tokens(), filter), file, filter);
             }

@@ -43,7 +43,7 @@ class FusionTest {
                 })
                 .toList();
         ShotForeground found = ShotForeground.of(
-                        shot.cells(), tokens, shot.background(), InstancesConfig.DEFAULT, filter)
+                        shot.cells(), tokens, shot.background(), InstancesConfig.DEFAULT, filter, () -> {})
                 .orElseThrow();
         float[][] objects = fusion.process(found, shot.cells(), tokens, filter);
         return IntStream.range(0, objects.length)
@@ -73,7 +73,7 @@ class FusionTest {
     void withoutObjectnessTheRulesDecide() {
         PannedShot shot = new PannedShot(2, 60, 70, 80);
         ShotForeground found = ShotForeground.of(
-                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, filter)
+                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, filter, () -> {})
                 .orElseThrow();
         assertThat(fusion.process(found, shot.cells(), shot.tokens(), filter)).isSameAs(found.objects());
     }
@@ -98,7 +98,7 @@ class FusionTest {
                 SeenShot.of(SeenShot.sorted(data.resolve("unlabelled/train")).subList(0, 24));
         List<Path> truth = SeenShot.sorted(data.resolve("unlabelled_truth/train"));
         ShotForeground found = ShotForeground.of(
-                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, filter)
+                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, filter, () -> {})
                 .orElseThrow();
         double byRules = overlap(found, found.objects(), truth);
         assertThat(overlap(found, fusion.process(found, shot.cells(), shot.tokens(), filter), truth))

@@ -101,7 +101,8 @@ class DatasetStepsTest {
         assertThat(result.masks()).isEqualTo(21);
         assertThat(result.tracks()).isEqualTo(6);
         assertThat(result.segments()).isEqualTo(3);
-        assertThat(result.stats()).containsExactly(new StepStats("matching", 12, 0, 1.5));
+        assertThat(result.stats()).map(StepStats::step).containsExactly("matching", "assemble");
+        assertThat(result.stats()).startsWith(new StepStats("matching", 12, 0, 1.5));
         assertThat(result.warnings()).containsExactly("a: odd", "b: odd", "d: odd");
 
         JsonNode annotations = checked("annotations.json");

@@ -3,6 +3,8 @@ package io.flowcut.activities.video;
 import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.step.Work;
+import io.flowcut.activities.step.WorkProgress;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
@@ -98,13 +100,13 @@ class S3InputTest {
         Files.writeString(server.file("videos/empty.mp4"), "");
         List<VideoSource> sources = resolve(BUCKET + "/videos");
         assertThat(sources).extracting(VideoSource::videoId).containsExactly("a", "empty");
-        List<Integer> seen = new ArrayList<>();
-        VideoInfo info = new VideoProber(storage).probe(sources.get(0), seen::add);
+        List<Work> seen = new ArrayList<>();
+        VideoInfo info = new VideoProber(storage).probe(sources.get(0), new WorkProgress("", 0, seen::add));
         assertThat(info.frames()).isEqualTo(12);
         assertThat(seen)
                 .as("signs of life while the file is fetched")
-                .startsWith(0)
-                .isSorted();
+                .extracting(Work::what)
+                .startsWith("MB fetched");
         // The second probe is answered from the store.
         assertThat(new VideoProber(storage).probe(sources.get(0))).isEqualTo(info);
         try (FrameSource opened = VideoIndex.open(info, storage);

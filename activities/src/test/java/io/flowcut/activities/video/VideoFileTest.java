@@ -3,6 +3,8 @@ package io.flowcut.activities.video;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.step.Work;
+import io.flowcut.activities.step.WorkProgress;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.Golden;
@@ -74,14 +76,19 @@ class VideoFileTest {
     @Test
     void theSharedClipDecodes() {
         Path clip = Golden.shared().resolve("data/running_car.mp4");
-        List<Integer> seen = new ArrayList<>();
+        List<Work> seen = new ArrayList<>();
         long start = System.nanoTime();
-        VideoInfo info = prober.probe(source(clip), seen::add);
+        VideoInfo info = prober.probe(source(clip), new WorkProgress("", 0, seen::add));
         System.out.printf(
                 "running_car.mp4: %d frames of %dx%d probed in %.1f s, warnings %s%n",
                 info.frames(), info.width(), info.height(), (System.nanoTime() - start) / 1e9, info.warnings());
         assertThat(info.frames()).isGreaterThan(10);
-        assertThat(seen).contains(1, info.frames()).isSorted();
+        assertThat(seen).extracting(Work::what).containsSubsequence("frames decoded", "MB hashed");
+        assertThat(seen)
+                .filteredOn(work -> work.what().equals("frames decoded"))
+                .extracting(Work::done)
+                .contains(1L, (long) info.frames())
+                .isSorted();
         int[] wanted = {info.frames() - 1, 0, info.frames() / 2, info.frames() / 3, info.frames() / 3 + 1, 1};
         RgbImage[] expected = new RgbImage[wanted.length];
         try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {

@@ -23,6 +23,7 @@ final class ProgressDisplay implements Job.Listener {
     private Optional<ProgressBar> bar = Optional.empty();
     private long nextLine = System.nanoTime();
     private String lastText = "";
+    private long lastChange;
 
     ProgressDisplay(Terminal terminal, RunTracking tracking, boolean quiet, boolean debug) {
         this.terminal = terminal;
@@ -60,6 +61,10 @@ final class ProgressDisplay implements Job.Listener {
             if (!text.equals(lastText)) {
                 terminal.err().println(text);
                 lastText = text;
+                lastChange = System.nanoTime();
+            } else if (job.state().equals("running")) {
+                // Some work has nothing to count, such as loading a model.
+                terminal.err().println(text + "; the same for " + readable((System.nanoTime() - lastChange) * 1e-9));
             }
         }
     }

@@ -39,6 +39,9 @@ final class StatusTable {
         if (job.total() > 0) {
             row(text, "%-8s %s", job.unit(), amount(job));
         }
+        if (job.work() != null) {
+            row(text, "now      %s", job.work().inWords());
+        }
         if (job.gpu() != null) {
             gpu(text, job.gpu());
         }
@@ -116,6 +119,9 @@ final class StatusTable {
                     .append(job.videos().done())
                     .append('/')
                     .append(job.videos().total());
+        }
+        if (job.work() != null) {
+            text.append(", ").append(job.work().inWords());
         }
         if (job.training() != null) {
             JobStatus.Training training = job.training();

@@ -2,10 +2,12 @@ package io.flowcut.worker.observability;
 
 import io.flowcut.activities.step.StepStoppedException;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
+import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.temporal.activity.ActivityExecutionContext;
@@ -54,7 +56,7 @@ final class StepMetrics extends WorkerInterceptorBase {
                 Throwable thrown = null;
                 try {
                     ActivityOutput output = super.execute(input);
-                    note(input.getArguments(), output.getResult(), (System.nanoTime() - start) * 1e-9);
+                    note(input.getArguments(), output.getResult());
                     return output;
                 } catch (RuntimeException | Error e) {
                     thrown = e;
@@ -105,19 +107,24 @@ final class StepMetrics extends WorkerInterceptorBase {
         return thrown instanceof ActivityCompletionException ? "interrupted" : "failed";
     }
 
-    private void note(Object[] arguments, Object result, double seconds) {
-        if (result instanceof StepStats step) {
+    private void note(Object[] arguments, Object result) {
+        if (arguments.length == 1 && arguments[0] instanceof ExportRequest export && result instanceof StepStats step) {
+            stage(new StepStats(step.step(), export.video().info().labelled().count(), 0, step.seconds()));
+        } else if (result instanceof StepStats step) {
             stage(step);
         } else if (result instanceof FlowDone flow) {
             stage(flow.stats());
+            flow.tokens().ifPresent(this::stage);
         } else if (result instanceof ObjectsFound objects) {
             stage(objects.stats());
         } else if (result instanceof MatchingResult matching) {
             stage(matching.stats());
         } else if (result instanceof VideoResult named) {
             stage(named.stats().get(named.stats().size() - 1));
-        } else if (arguments.length == 1 && arguments[0] instanceof ExportRequest export) {
-            stage(new StepStats("export", export.video().info().labelled().count(), 0, seconds));
+        } else if (result instanceof VideoInfo probed) {
+            stage(StepStats.timed("probe", probed.probeSeconds()));
+        } else if (result instanceof DatasetResult dataset && !dataset.stats().isEmpty()) {
+            stage(dataset.stats().get(dataset.stats().size() - 1));
         }
     }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param seconds wall-clock time of this run
  * @param framesPerSecond labelled frames over {@code seconds}; frames of reused steps count too
  * @param classes what named the tracks, and how many each class has; null where they were not named
- * @param steps what each step did over all videos, in the order of the pipeline
+ * @param steps what each step did over all videos, in the order of the pipeline, and last {@code other}, the rest of {@code seconds}
  * @param gpu what it took of the workers that poll the GPU queue
  * @param models the models that the labels were computed with; empty where no step uses one
  * @param config section, then key, then effective value
@@ -125,7 +125,7 @@ public record RunSummary(
      *
      * @param computed frames computed in this run
      * @param reused frames taken from the artifact store
-     * @param seconds time spent computing, summed over the concurrent activities
+     * @param seconds its share of the workers' time; steps that run at once divide that time among them
      */
     public record Step(String step, long computed, long reused, double seconds) {}
 

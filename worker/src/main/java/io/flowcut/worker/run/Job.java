@@ -106,7 +106,7 @@ public final class Job {
         /** The output folder is there and can be written; {@code own} is the program's folder in it. */
         void opened(Path own);
 
-        /** A fact that the user should know once. */
+        /** A fact that the user should know once, or how far work outside the workflow is. Called by any thread. */
         void note(String line);
 
         /** Called about once a second. */
@@ -125,17 +125,18 @@ public final class Job {
      */
     public <R, T> Optional<T> run(Kind<R, T> kind, FlowCutConfig config, String out) {
         Instant started = Instant.now();
+        LocalProgress local = new LocalProgress(listener::note);
         try (RunFolder folder = RunFolder.open(out, config.storage())) {
             listener.opened(folder.own());
             // They load while the service starts.
             NativeLibraries.begin();
             try (TemporalService service = services.get();
                     Storage storage = new Storage(store(service, config, out));
-                    RunFolder.Staging staging = folder.stage(storage);
+                    RunFolder.Staging staging = folder.stage(storage, local.progress());
                     Steps steps = pipeline.open(storage, config);
                     FlowCutWorker worker = new FlowCutWorker(service.client(), config.worker(), steps)) {
                 Opened opened = new Opened(config, service, storage, folder, staging, started);
-                Submission<R> submission = kind.submission(opened, steps);
+                Submission<R> submission = local.during("preparing", () -> kind.submission(opened, steps));
                 worker.start();
                 submit(service, storage, submission);
                 Optional<R> result = follow(service.client(), submission.id(), submission.result(), listener, stop);
@@ -146,7 +147,7 @@ public final class Job {
                             + "; the same command resumes from what is finished");
                 }
                 worker.beginToClose();
-                return result.map(found -> kind.finish(opened, found));
+                return result.map(found -> local.during("publishing", () -> kind.finish(opened, found)));
             }
         }
     }

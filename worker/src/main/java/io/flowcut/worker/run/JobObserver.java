@@ -1,5 +1,8 @@
 package io.flowcut.worker.run;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.step.Work;
+import io.flowcut.activities.storage.Json;
 import io.flowcut.worker.run.JobStatus.Gpu;
 import io.flowcut.worker.run.JobStatus.InWork;
 import io.flowcut.worker.run.JobStatus.Training;
@@ -35,12 +38,16 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the service, and the workflows of one job, how far the job is. */
 final class JobObserver {
     /** Videos in work that are asked one by one. */
     private static final int MOST_ASKED = 50;
+
+    /** Videos in work whose running steps are looked at. */
+    private static final int MOST_DESCRIBED = 4;
 
     private static final String LEG = "TrainLeg";
     private static final String OBJECTS = "FindObjects";
@@ -90,7 +97,8 @@ final class JobObserver {
         Progress whole = workflow.progress();
         FailureReport failures = workflow.failures();
         List<GpuUse> uses = new ArrayList<>(List.of(whole.gpu()));
-        List<InWork> videos = workflow.runningVideos().stream()
+        List<RunningVideo> running = workflow.runningVideos();
+        List<InWork> videos = running.stream()
                 .limit(MOST_ASKED)
                 .map(video -> video(video, uses))
                 .toList();
@@ -106,15 +114,51 @@ final class JobObserver {
         double seconds =
                 whole.done() > 0 && whole.ratePerSecond() > 0 ? whole.done() / whole.ratePerSecond() : seconds();
         return status(
-                whole.state(),
-                opened.isEmpty() ? whole.stage() : opened.get(0).stage(),
-                "frames",
-                done,
-                total,
-                done / Math.max(seconds, 1e-3),
-                gpu(uses.stream().reduce(GpuUse.NONE, GpuUse::plus), done, total),
-                new Videos(whole.done(), whole.total(), failures.count(), failures.latest(), videos),
-                null);
+                        whole.state(),
+                        opened.stream()
+                                .findFirst()
+                                .or(() -> videos.stream().findFirst())
+                                .map(InWork::stage)
+                                .filter(stage -> !stage.isEmpty())
+                                .orElse(whole.stage()),
+                        "frames",
+                        done,
+                        total,
+                        done / Math.max(seconds, 1e-3),
+                        gpu(uses.stream().reduce(GpuUse.NONE, GpuUse::plus), done, total),
+                        new Videos(whole.done(), whole.total(), failures.count(), failures.latest(), videos),
+                        null)
+                .at(work(running).orElse(null));
+    }
+
+    /** What a step of the job itself is doing, or else one of its oldest videos. */
+    private Optional<Work> work(List<RunningVideo> videos) {
+        return work(execution)
+                .or(() -> videos.stream()
+                        .limit(MOST_DESCRIBED)
+                        .flatMap(video -> work(video).stream())
+                        .findFirst());
+    }
+
+    private Optional<Work> work(RunningVideo video) {
+        try {
+            return work(client.newUntypedWorkflowStub(video.workflowId()).describe());
+        } catch (WorkflowException | StatusRuntimeException e) {
+            // It has not started yet.
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Work> work(WorkflowExecutionDescription workflow) {
+        long frames = 0;
+        for (JsonNode details : heartbeats(workflow, any -> true, JsonNode.class)) {
+            if (details.has("what")) {
+                return Optional.of(Json.COMPACT.convertValue(details, Work.class));
+            }
+            // The steps of a chunk report their statistics. With large networks a chunk takes minutes.
+            frames += details.path("computed").asLong();
+        }
+        return frames > 0 ? Optional.of(new Work("frames into running steps", frames, 0)) : Optional.empty();
     }
 
     private Gpu gpu(GpuUse use, long done, long total) {
@@ -131,7 +175,9 @@ final class JobObserver {
                 uses.add(part.gpu());
             }
             long frames = part.frames() + (part.stage().equals("objects") ? searched(video, part) : 0);
-            return new InWork(video.videoId(), part.state(), part.stage(), frames, part.totalFrames());
+            // The job writes the masks of a video whose own workflow has ended.
+            String stage = part.state().equals("done") ? "export" : part.stage();
+            return new InWork(video.videoId(), part.state(), stage, frames, part.totalFrames());
         } catch (WorkflowException | StatusRuntimeException e) {
             // It has not started yet, or has just ended.
             return new InWork(video.videoId(), "running", "", 0, 0);
@@ -172,20 +218,25 @@ final class JobObserver {
 
     /** What an activity at work told with its last heartbeat. */
     private <T> Optional<T> heartbeat(WorkflowExecutionDescription workflow, String name, Class<T> type) {
+        return heartbeats(workflow, name::equals, type).stream().findFirst();
+    }
+
+    private <T> List<T> heartbeats(WorkflowExecutionDescription workflow, Predicate<String> name, Class<T> type) {
         DataConverter converter = client.getOptions().getDataConverter();
+        List<T> told = new ArrayList<>();
         for (PendingActivityInfo activity : workflow.getRawDescription().getPendingActivitiesList()) {
-            if (activity.getActivityType().getName().equals(name)
+            if (name.test(activity.getActivityType().getName())
                     && activity.getHeartbeatDetails().getPayloadsCount() > 0) {
                 try {
-                    return Optional.ofNullable(
-                            converter.fromPayloads(0, Optional.of(activity.getHeartbeatDetails()), type, type));
+                    Optional.ofNullable(
+                                    converter.fromPayloads(0, Optional.of(activity.getHeartbeatDetails()), type, type))
+                            .ifPresent(told::add);
                 } catch (DataConverterException e) {
                     // One that has finished nothing yet may only say that it lives.
-                    return Optional.empty();
                 }
             }
         }
-        return Optional.empty();
+        return told;
     }
 
     private JobStatus assembling() {
@@ -286,11 +337,25 @@ final class JobObserver {
             @Nullable Training training) {
         double eta = total > 0 && perSecond > 0 && done > 0 ? Math.max(0, total - done) / perSecond : -1;
         return new JobStatus(
-                id, state, stage, startedAt(), seconds(), unit, done, total, perSecond, eta, gpu, videos, training, "");
+                id,
+                state,
+                stage,
+                startedAt(),
+                seconds(),
+                unit,
+                done,
+                total,
+                perSecond,
+                eta,
+                gpu,
+                videos,
+                training,
+                "",
+                null);
     }
 
     private JobStatus bare(String state, String message) {
-        return new JobStatus(id, state, "", startedAt(), seconds(), "", 0, 0, 0, -1, null, null, null, message);
+        return new JobStatus(id, state, "", startedAt(), seconds(), "", 0, 0, 0, -1, null, null, null, message, null);
     }
 
     private String startedAt() {

@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.activities.step.Work;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param videos of labelling
  * @param training of training
  * @param message why there is nothing more to say, or why the job failed; else empty
+ * @param work how far a running step of a labelling is that {@code done} does not count yet
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record JobStatus(
@@ -39,7 +41,8 @@ public record JobStatus(
         @Nullable Gpu gpu,
         @Nullable Videos videos,
         @Nullable Training training,
-        String message) {
+        String message,
+        @Nullable Work work) {
     /** The message when there is no worker to ask. */
     static final String NO_WORKER = "no worker answers at the moment";
 
@@ -84,6 +87,25 @@ public record JobStatus(
      * @param mlflow page of the run on the tracking server; empty while there is none
      */
     public record Training(int round, int rounds, double loss, double bestAp50, String mlflow) {}
+
+    JobStatus at(@Nullable Work now) {
+        return new JobStatus(
+                job,
+                state,
+                stage,
+                startedAt,
+                seconds,
+                unit,
+                done,
+                total,
+                perSecond,
+                etaSeconds,
+                gpu,
+                videos,
+                training,
+                message,
+                now);
+    }
 
     /** Whether the job has not ended. */
     public boolean open() {

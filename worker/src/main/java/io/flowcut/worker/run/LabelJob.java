@@ -4,14 +4,17 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactSink;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.InputResolver;
 import io.flowcut.activities.video.KnownVideos;
+import io.flowcut.activities.video.RgbImage;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.worker.report.HtmlReport;
 import io.flowcut.worker.report.RunSummary;
@@ -61,8 +64,13 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
     public Job.Submission<DatasetResult> submission(Job.Opened job, Steps steps) {
         PipelineConfig config = job.config().pipeline();
         steps.check(config);
-        DatasetRequest request =
-                request(job.storage(), config, job.folder().uri(), job.searchAttributes(), found -> {}, allowed -> {});
+        DatasetRequest request = request(
+                job.storage(),
+                config,
+                job.folder().uri(),
+                job.searchAttributes(),
+                job.staging().progress().counting("videos found", 0)::finished,
+                allowed -> {});
         if (job.service().durable()) {
             // The job goes on without this process: it gets a staging folder that stays, named by what is asked.
             String id = WorkflowIds.dataset(request);
@@ -219,7 +227,8 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
         RunSummary summary = summaries.build(result, labelled, started, ended);
         CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri());
-        new HtmlReport(video -> WorkingFrames.open(video, storage), checked::of)
+        StepProgress images = staging.progress().tally("images in the report");
+        new HtmlReport(video -> new CountedFrames(WorkingFrames.open(video, storage), images), checked::of)
                 .write(folder.local(), summary, labelled, store);
         staging.publishLocal(OutputNames.REPORT);
         staging.publishLocal(OutputNames.PREVIEW);
@@ -227,5 +236,23 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         staging.write(OutputNames.SUMMARY, summaries.json(summary));
         // Videos are read from the store, which will be closed.
         return new Labelled(summary.listing(1), folder.name(OutputNames.REPORT), Location.of(folder.uri()));
+    }
+
+    private record CountedFrames(FrameSource frames, StepProgress progress) implements FrameSource {
+        @Override
+        public RgbImage read(int frame) {
+            progress.finished(0);
+            return frames.read(frame);
+        }
+
+        @Override
+        public String name(int frame) {
+            return frames.name(frame);
+        }
+
+        @Override
+        public void close() {
+            frames.close();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.service.TemporalService;
@@ -28,8 +29,10 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
             String id, Optional<String> copy, Job.Listener listener, StopSignal stop) {
         Jobs jobs = new Jobs(service.client());
         DatasetRequest request = jobs.request(id);
+        LocalProgress local = new LocalProgress(listener::note);
         return Job.follow(service.client(), id, DatasetResult.class, listener, stop)
-                .map(result -> write(jobs.describe(id), request, id, copy, result));
+                .map(result -> local.during(
+                        "publishing", () -> write(jobs.describe(id), request, id, copy, result, local.progress())));
     }
 
     private LabelJob.Labelled write(
@@ -37,7 +40,8 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
             DatasetRequest request,
             String id,
             Optional<String> copy,
-            DatasetResult result) {
+            DatasetResult result,
+            StepProgress progress) {
         JobOutput written = JobOutput.of(request.output());
         JobOutput wanted = copy.map(JobOutput::of).orElse(written);
         try (Storage storage = new Storage(config.storage().shared())) {
@@ -48,7 +52,13 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
                         "the job's labels are not there any more; say by --out where they are");
             }
             return write(
-                    execution, request, storage, wanted, inPlace ? Optional.empty() : Optional.of(written), result);
+                    execution,
+                    request,
+                    storage,
+                    wanted,
+                    inPlace ? Optional.empty() : Optional.of(written),
+                    result,
+                    progress);
         }
     }
 
@@ -58,9 +68,10 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
             Storage storage,
             JobOutput wanted,
             Optional<JobOutput> source,
-            DatasetResult result) {
+            DatasetResult result,
+            StepProgress progress) {
         try (RunFolder folder = RunFolder.open(wanted.place().toString(), config.storage());
-                RunFolder.Staging staging = folder.stage(storage)) {
+                RunFolder.Staging staging = folder.stage(storage, progress)) {
             source.ifPresentOrElse(
                     labels -> {
                         staging.copyFrom(labels.uri());

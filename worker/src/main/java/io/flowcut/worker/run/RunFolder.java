@@ -2,6 +2,7 @@ package io.flowcut.worker.run;
 
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.label.WrittenMasks;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Content;
 import io.flowcut.activities.storage.FileSystem;
@@ -128,18 +129,25 @@ final class RunFolder implements AutoCloseable {
 
     /** Begins to stage outputs; called once, before anything is written. */
     Staging stage(Storage storage) {
+        return stage(storage, done -> {});
+    }
+
+    /** The same; {@code progress} is told how far publishing is. */
+    Staging stage(Storage storage, StepProgress progress) {
         storage.check(root);
-        return new Staging(storage.files());
+        return new Staging(storage.files(), progress);
     }
 
     /** Outputs that are not at their place yet; closing it removes those that were not published. */
     final class Staging implements AutoCloseable {
         private final FileSystem files;
+        private final StepProgress progress;
         private final Location all = root.resolve(OutputNames.STAGING);
         private Location place = all.resolve(TEMPORARY + UUID.randomUUID());
         private boolean kept;
 
-        private Staging(FileSystem files) {
+        private Staging(FileSystem files, StepProgress progress) {
+            this.progress = progress;
             this.files = files;
             files.list(all, left -> {
                 if (left.location().name().startsWith(TEMPORARY) && isAbandoned(left.location())) {
@@ -156,6 +164,11 @@ final class RunFolder implements AutoCloseable {
                 files.walk(left, file -> old.compareAndSet(true, file.modified().isBefore(oldest)));
             }
             return old.get();
+        }
+
+        /** Where the run's own process says how far it is. */
+        StepProgress progress() {
+            return progress;
         }
 
         /** URI of the folder that the workflow writes its outputs to. */
@@ -177,14 +190,16 @@ final class RunFolder implements AutoCloseable {
         /** Stages the outputs that lie in another folder. */
         void copyFrom(String source) {
             Location from = Location.of(source);
+            StepProgress copied = progress.tally("files copied");
             for (String output : OUTPUTS) {
                 files.stat(from.resolve(output)).ifPresent(entry -> {
                     if (entry.folder()) {
-                        files.walk(
-                                entry.location(),
-                                file -> files.copy(
-                                        file.location(),
-                                        place.resolve(file.location().in(from))));
+                        files.walk(entry.location(), file -> {
+                            files.copy(
+                                    file.location(),
+                                    place.resolve(file.location().in(from)));
+                            copied.finished(0);
+                        });
                     } else {
                         files.copy(entry.location(), place.resolve(output));
                     }
@@ -209,7 +224,9 @@ final class RunFolder implements AutoCloseable {
             // all is at its place.
             if (isStaged(OutputNames.ANNOTATIONS)) {
                 files.delete(root.resolve(SUMMARY));
-                masks.forEach(folder -> files.replaceFolder(place.resolve(folder), root.resolve(folder)));
+                StepProgress moved = progress.tally("files moved");
+                masks.forEach(folder ->
+                        files.replaceFolder(place.resolve(folder), root.resolve(folder), () -> moved.finished(0)));
                 for (String file : List.of(OutputNames.SEGMENTS, OutputNames.ANNOTATIONS)) {
                     if (isStaged(file)) {
                         files.move(place.resolve(file), root.resolve(file));
@@ -232,7 +249,7 @@ final class RunFolder implements AutoCloseable {
                         "annotations.json and segments.json are not those of this run; label again",
                         null);
             }
-            WrittenMasks written = new WrittenMasks(files, root);
+            WrittenMasks written = new WrittenMasks(files, root, progress);
             for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {
                 VideoInfo info = video.info();
                 if (written.count(info) != info.labelled().count()) {
@@ -252,7 +269,7 @@ final class RunFolder implements AutoCloseable {
                 Location published = root.resolve(file);
                 try (InputStream in = files.open(published)
                         .orElseThrow(() -> FlowCutException.storage(published.toString(), "missing", null))) {
-                    digest.stream(in);
+                    digest.stream(in, progress.countingBytes("of " + file + " hashed", 0));
                 } catch (IOException e) {
                     throw FlowCutException.storage(published.toString(), "cannot be read: " + e.getMessage(), e);
                 }

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Puts together what a finished run was. */
@@ -77,7 +78,7 @@ final class SummaryBuilder {
                         outputs.digest(OutputNames.SEGMENTS),
                         result.digest()),
                 models(result.stats()),
-                steps(result.stats()),
+                withRest(steps(result.stats()), seconds),
                 GpuUse.of(result.stats(), config.pipeline()),
                 warnings(result),
                 result.failures(),
@@ -156,6 +157,15 @@ final class SummaryBuilder {
         return stats.stream()
                 .map(step -> new Step(step.step(), step.computed(), step.reused(), step.seconds()))
                 .toList();
+    }
+
+    /** Adds the time in which no step ran: start, scheduling and publishing. Several workers may have taken more time than the run. */
+    private static List<Step> withRest(List<Step> steps, double seconds) {
+        double rest = seconds - steps.stream().mapToDouble(Step::seconds).sum();
+        return rest > 0
+                ? Stream.concat(steps.stream(), Stream.of(new Step("other", 0, 0, rest)))
+                        .toList()
+                : steps;
     }
 
     private static String inputsDigest(Iterable<VideoResult> labelled) {

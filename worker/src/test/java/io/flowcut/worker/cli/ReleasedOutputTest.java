@@ -62,7 +62,8 @@ class ReleasedOutputTest extends CommandTest {
         succeed("label", path("clip.mp4"), "--out", path("labels"));
         for (JsonNode step : json("labels/run.json").get("steps")) {
             assertThat(step.get("computed").asInt()).as("%s", step).isZero();
-            assertThat(step.get("reused").asInt()).as("%s", step).isEqualTo(16);
+            boolean countsFrames = !step.get("step").asText().matches("probe|export|assemble|other");
+            assertThat(step.get("reused").asInt()).as("%s", step).isEqualTo(countsFrames ? 16 : 0);
         }
     }
 

@@ -2,6 +2,7 @@ package io.flowcut.worker.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.step.Work;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.ConfigSchema;
@@ -10,12 +11,14 @@ import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.video.VideoActivities;
 import io.temporal.activity.Activity;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,8 +36,10 @@ class JobProgressTest {
     private final List<Long> shown = new ArrayList<>();
     private final Semaphore halfShown = new Semaphore(0);
 
+    private final List<String> works = new ArrayList<>();
+
     @Test
-    void goesOnWhileTheObjectsOfAVideoAreLookedFor() {
+    void goesOnWhileAVideoIsProbedItsObjectsAreLookedForAndItsMasksAreWritten() {
         Path clip = Outputs.clip(folder.resolve("clip"), FRAMES);
         FlowCutConfig config = new ConfigLoader(new ConfigSchema(), Map.of())
                 .load(
@@ -49,13 +54,23 @@ class JobProgressTest {
 
         // Flow is the first third, and objects are the second.
         assertThat(shown).contains(FRAMES / 2L);
+        assertThat(works).contains("probe: 6 of 12 frames of probe", "export: 6 of 12 frames of exportMasks");
     }
 
     private final class Display implements Job.Listener {
         @Override
         public void progress(JobStatus status) {
             shown.add(status.done());
-            if (status.stage().equals("objects") && status.done() == FRAMES / 2) {
+            Work work = status.work();
+            if (work != null
+                    && work.what().startsWith("frames of")
+                    && !works.contains(status.stage() + ": " + work.inWords())) {
+                works.add(status.stage() + ": " + work.inWords());
+                halfShown.release();
+            }
+            if (status.stage().equals("objects")
+                    && status.done() == FRAMES / 2
+                    && Collections.frequency(shown, status.done()) == 1) {
                 halfShown.release();
             }
         }
@@ -70,7 +85,7 @@ class JobProgressTest {
         public void ended() {}
     }
 
-    /** The real steps, but the search for objects says that it is half done, and waits until that is shown. */
+    /** The real steps, but the long ones say that they are half done, and wait until that is shown. */
     private final class HalfWay implements Pipeline {
         @Override
         public Steps open(Storage storage, FlowCutConfig config) {
@@ -79,7 +94,9 @@ class JobProgressTest {
                 @Override
                 public List<Object> activities() {
                     return real.activities().stream()
-                            .map(one -> one instanceof VideoActivities video ? held(video) : one)
+                            .map(one -> one instanceof VideoActivities || one instanceof DatasetActivities
+                                    ? held(one)
+                                    : one)
                             .toList();
                 }
 
@@ -98,15 +115,20 @@ class JobProgressTest {
             };
         }
 
-        private Object held(VideoActivities real) {
+        private Object held(Object real) {
             InvocationHandler holding = (proxy, method, arguments) -> {
                 if (method.getName().equals("findObjects")) {
                     Activity.getExecutionContext().heartbeat(FRAMES / 2);
                     halfShown.tryAcquire(10, TimeUnit.SECONDS);
+                } else if (method.getName().matches("probe|exportMasks")) {
+                    Activity.getExecutionContext()
+                            .heartbeat(new Work("frames of " + method.getName(), FRAMES / 2, FRAMES));
+                    halfShown.tryAcquire(10, TimeUnit.SECONDS);
                 }
                 return method.invoke(real, arguments);
             };
-            return Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {VideoActivities.class}, holding);
+            return Proxy.newProxyInstance(
+                    getClass().getClassLoader(), real.getClass().getInterfaces(), holding);
         }
     }
 }

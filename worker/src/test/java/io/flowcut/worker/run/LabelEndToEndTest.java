@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -130,8 +131,12 @@ class LabelEndToEndTest {
         assertThat(summary.at("/config/chunk/frames").asInt()).isEqualTo(4);
         assertThat(summary.at("/videos/0/frames").asInt()).isEqualTo(FRAMES);
         assertThat(summary.get("steps").findValuesAsText("step"))
-                .contains("flow", "objects", "crf", "matching")
-                .doesNotContain("features", "ncut");
+                .containsExactly(
+                        "probe", "flow", "tokens", "objects", "crf", "matching", "export", "assemble", "other");
+        assertThat(summary.get("steps").findValues("seconds").stream()
+                        .mapToDouble(JsonNode::asDouble)
+                        .sum())
+                .isCloseTo(summary.get("seconds").asDouble(), within(1e-6));
     }
 
     @Test
@@ -152,7 +157,7 @@ class LabelEndToEndTest {
         JsonNode steps =
                 new ObjectMapper().readTree(out.resolve("run.json").toFile()).get("steps");
         for (JsonNode step : steps) {
-            boolean before = step.get("step").asText().matches("probe|flow|objects");
+            boolean before = step.get("step").asText().matches("probe|flow|tokens|objects");
             assertThat(step.get(before ? "computed" : "reused").asInt())
                     .as(step.get("step").asText())
                     .isZero();

@@ -147,7 +147,9 @@ final class QuickVideos {
             }
 
             @Override
-            public void exportMasks(ExportRequest request) {}
+            public StepStats exportMasks(ExportRequest request) {
+                return StepStats.timed("export", 0);
+            }
 
             @Override
             public DatasetResult assemble(AssembleRequest request) {

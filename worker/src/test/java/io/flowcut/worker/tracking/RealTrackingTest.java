@@ -71,7 +71,8 @@ class RealTrackingTest {
             new JobStatus.Gpu(1.5, 16, 4, 0, 0),
             null,
             null,
-            "");
+            "",
+            null);
 
     private static String status(String experiment) throws Exception {
         return server.runs(experiment).at("/0/info/status").asText();

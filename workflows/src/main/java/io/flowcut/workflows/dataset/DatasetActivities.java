@@ -2,12 +2,14 @@ package io.flowcut.workflows.dataset;
 
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import io.temporal.activity.ActivityInterface;
 import io.temporal.activity.ActivityMethod;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reading the manifest and putting the dataset together. */
 @ActivityInterface
@@ -57,9 +59,10 @@ public interface DatasetActivities {
     @ActivityMethod
     ArtifactRef recordOutcomes(OutcomesRequest request);
 
-    /** Writes a video's masks; idempotent. */
+    /** Writes a video's masks; idempotent. Returns its time, which workers of earlier releases do not. */
     @ActivityMethod
-    void exportMasks(ExportRequest request);
+    @Nullable
+    StepStats exportMasks(ExportRequest request);
 
     /** Writes annotations.json and segments.json and returns the counts. */
     @ActivityMethod

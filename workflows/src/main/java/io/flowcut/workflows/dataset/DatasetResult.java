@@ -6,6 +6,7 @@ import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.StepStats;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Result of labelling a dataset.
@@ -62,5 +63,23 @@ public record DatasetResult(
                 stats,
                 warnings,
                 Optional.empty());
+    }
+
+    /** The same after one more step. */
+    public DatasetResult after(StepStats step) {
+        List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();
+        return new DatasetResult(
+                outcomes,
+                digest,
+                videos,
+                failedVideos,
+                frames,
+                masks,
+                tracks,
+                segments,
+                failures,
+                all,
+                warnings,
+                classes);
     }
 }

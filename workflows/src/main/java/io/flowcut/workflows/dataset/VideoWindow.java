@@ -12,6 +12,7 @@ import io.flowcut.workflows.dataset.DatasetCheckpoint.CarriedVideo;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoEnd;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoResult;
@@ -249,13 +250,16 @@ final class VideoWindow {
             if (full) {
                 return;
             }
+            VideoOutcome outcome = end.result().isPresent()
+                    ? export(video, end.result().get())
+                    : failed(video, end.failure().orElseThrow());
             Optional<FailureCause> cause =
-                    end.result().isPresent() ? export(end.result().get()) : end.failure();
+                    outcome.failure().map(failed -> new FailureCause(failed.errorType(), failed.message()));
             boolean tracksLost = end.result().isPresent()
                     && cause.isPresent()
                     && cause.get().type().equals(ErrorType.LOST_ARTIFACT.typeName());
             if (attempt == MOST_ATTEMPTS || !(tracksLost || cause.equals(Optional.of(TERMINATED)))) {
-                finish(video, end, cause);
+                finish(outcome);
                 return;
             }
             LOG.warn("{}: {}; it is labelled again", end.videoId(), cause.get().message());
@@ -267,30 +271,35 @@ final class VideoWindow {
         }
     }
 
-    private void finish(Video video, VideoEnd end, Optional<FailureCause> cause) {
-        int position = video.entry.position();
-        VideoOutcome outcome = new VideoOutcome(
-                position,
-                cause.isPresent() ? Optional.empty() : end.result(),
-                cause.map(c -> new FailedVideo(end.videoId(), c.type(), c.message())));
-        inWork.remove(position);
-        outcomes.put(position, outcome);
+    private static VideoOutcome failed(Video video, FailureCause cause) {
+        return new VideoOutcome(
+                video.entry.position(),
+                Optional.empty(),
+                Optional.of(new FailedVideo(video.names.videoId(), cause.type(), cause.message())));
+    }
+
+    private void finish(VideoOutcome outcome) {
+        inWork.remove(outcome.position());
+        outcomes.put(outcome.position(), outcome);
         onOutcome.accept(outcome);
         status.show();
     }
 
-    /** Writes the masks of a video; returns why that failed, if it did. */
-    private Optional<FailureCause> export(VideoResult result) {
+    /** Writes the masks of a video. */
+    private VideoOutcome export(Video video, VideoResult result) {
         exports++;
         try {
-            activities
+            StepStats written = activities
                     .to("Write the masks of "
                             + Markdown.code(result.info().source().videoId()))
                     .exportMasks(new ExportRequest(result, request.config(), request.output()));
-            return Optional.empty();
+            return new VideoOutcome(
+                    video.entry.position(),
+                    Optional.of(written == null ? result : result.after(written)),
+                    Optional.empty());
         } catch (ActivityFailure e) {
             CancellationScope.throwCanceled();
-            return Optional.of(FailureCause.of(e));
+            return failed(video, FailureCause.of(e));
         } finally {
             exports--;
         }

@@ -2,6 +2,7 @@ package io.flowcut.workflows.video;
 
 import io.temporal.activity.ActivityInterface;
 import io.temporal.activity.ActivityMethod;
+import java.util.Optional;
 
 /**
  * The steps of a chunk that run on one host. They hand flow and features to each other in its scratch folder; what is kept
@@ -9,10 +10,22 @@ import io.temporal.activity.ActivityMethod;
  */
 @ActivityInterface
 public interface ChunkActivities {
+    /** The step that follows flow in its activity: colours, objectness and instance embeddings. */
+    String TOKENS = "tokens";
+
     /**
      * @param queue task queue of the workers that have the flow
+     * @param tokens empty from workers of earlier releases
      */
-    record FlowDone(StepStats stats, String queue) {}
+    record FlowDone(StepStats stats, String queue, Optional<StepStats> tokens) {
+        public FlowDone {
+            tokens = tokens == null ? Optional.empty() : tokens;
+        }
+
+        public FlowDone(StepStats stats, String queue) {
+            this(stats, queue, Optional.empty());
+        }
+    }
 
     /** Flow from each frame to those a stride later and earlier. */
     @ActivityMethod

@@ -106,6 +106,9 @@ final class ChunkPass {
         missing.addAll(found.chunks());
         Set<String> names = new HashSet<>();
         steps.forEach(step -> names.add(step.label()));
+        if (steps.contains(Step.FLOW)) {
+            names.add(ChunkActivities.TOKENS);
+        }
         stored = found.steps().stream()
                 .filter(step -> names.contains(step.step()))
                 .toList();

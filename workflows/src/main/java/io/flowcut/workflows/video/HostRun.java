@@ -115,6 +115,7 @@ final class HostRun {
                     FlowDone flow =
                             host.to(summary("Estimate optical flow", chunk)).estimateFlow(chunk);
                     done.accept(flow.stats());
+                    flow.tokens().ifPresent(done);
                     // A trained model reads no flow, so it need not follow flow to a host without a GPU.
                     host = queues.apply(Step.FLOW).equals(TaskQueues.CPU)
                             ? stubs.anyHost(queues.apply(Step.PREDICT))

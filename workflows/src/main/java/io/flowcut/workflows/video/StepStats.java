@@ -8,7 +8,7 @@ import java.util.Set;
 /**
  * What a step did.
  *
- * @param step name of the step: probe, flow, features, ncut, predict, objects, crf, matching, export
+ * @param step name of the step: probe, flow, tokens, features, ncut, predict, objects, crf, matching, export, assemble
  * @param computed frames computed now, those included that were lost
  * @param lost of these, frames that went with their host before the chunk was done, and were computed again
  * @param reused frames that were there already, in the store or in scratch
@@ -30,6 +30,11 @@ public record StepStats(
     /** Of a step without models. */
     public StepStats(String step, int computed, int reused, double seconds) {
         this(step, computed, 0, reused, seconds, List.of());
+    }
+
+    /** Of a step that neither computes labels nor reuses them, and so counts no frames. */
+    public static StepStats timed(String step, double seconds) {
+        return new StepStats(step, 0, 0, seconds);
     }
 
     /** The same, computed with these models. */

@@ -22,7 +22,10 @@ public record VideoCheckpoint(
 
     /** The state of a video that was just probed. */
     public static VideoCheckpoint start(VideoInfo info, long startedMillis) {
-        return new VideoCheckpoint(info, 0, List.of(), startedMillis, List.of());
+        // Workers of earlier releases do not tell the time.
+        List<StepStats> stats =
+                info.probeSeconds() > 0 ? List.of(StepStats.timed("probe", info.probeSeconds())) : List.of();
+        return new VideoCheckpoint(info.probedIn(0), 0, stats, startedMillis, List.of());
     }
 
     /** Whether masks are to be refined, since objects were found in the whole video. */

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param warnings oddities that the user should know of
  * @param distinct the frames and pixels that are worked on; empty where these are all, as they are
  * @param detected what is labelled of it, and what was detected; empty for plain footage
+ * @param probeSeconds the time of the probe, in its answer to the workflow; 0 everywhere else
  */
 public record VideoInfo(
         VideoSource source,
@@ -25,12 +26,27 @@ public record VideoInfo(
         ArtifactRef index,
         List<String> warnings,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Distinct> distinct,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Footage> detected) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Footage> detected,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) double probeSeconds) {
     public VideoInfo {
         warnings = List.copyOf(warnings);
         // JSON from before repeats were looked for has none.
         distinct = distinct == null ? Optional.empty() : distinct;
         detected = detected == null ? Optional.empty() : detected;
+    }
+
+    /** Without the time of the probe. */
+    public VideoInfo(
+            VideoSource source,
+            String digest,
+            int frames,
+            int width,
+            int height,
+            ArtifactRef index,
+            List<String> warnings,
+            Optional<Distinct> distinct,
+            Optional<Footage> detected) {
+        this(source, digest, frames, width, height, index, warnings, distinct, detected, 0);
     }
 
     /** A video that is worked on as it is. */
@@ -58,6 +74,10 @@ public record VideoInfo(
     public VideoInfo at(String uri) {
         VideoSource moved = new VideoSource(source.videoId(), uri, source.frameList(), source.choice());
         return new VideoInfo(moved, digest, frames, width, height, index, warnings, distinct, detected);
+    }
+
+    public VideoInfo probedIn(double seconds) {
+        return new VideoInfo(source, digest, frames, width, height, index, warnings, distinct, detected, seconds);
     }
 
     public Footage footage() {

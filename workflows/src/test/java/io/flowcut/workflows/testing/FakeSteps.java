@@ -269,8 +269,9 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     }
 
     @Override
-    public void exportMasks(ExportRequest request) {
+    public StepStats exportMasks(ExportRequest request) {
         begin("exportMasks", request.video().info().source().videoId(), 0);
+        return StepStats.timed("export", 0.25);
     }
 
     @Override
