@@ -5,6 +5,7 @@ import io.flowcut.activities.dataset.LayeredMasks;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.PalettePng;
 import io.flowcut.activities.dataset.SafeNames;
+import io.flowcut.activities.mask.LabelMap;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
@@ -12,6 +13,7 @@ import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -47,8 +49,16 @@ public final class MaskExport {
         LayeredMasks masks = masks(video, frameNames.size(), progress.counting("tracks read", video.trackCount()));
         int[] labelled = video.info().labelled().frames().toArray();
         StepProgress written = progress.counting("masks written", labelled.length);
+        byte[] before = new byte[0];
+        byte[] file = before;
         for (int i = 0; i < labelled.length; i++) {
-            output.write(folder + frameNames.get(labelled[i]) + ".png", png.encode(masks.paint(labelled[i])));
+            LabelMap map = masks.paint(labelled[i]);
+            // Most frames of an idle camera have the labels of the one before.
+            if (!Arrays.equals(map.labels(), before)) {
+                before = map.labels().clone();
+                file = png.encode(map);
+            }
+            output.write(folder + frameNames.get(labelled[i]) + ".png", file);
             written.finished(i + 1);
         }
         return labelled.length;

@@ -18,7 +18,7 @@ import java.util.Optional;
  * resolution of its time stamp (the "racy" files of git's index).
  */
 final class ProbeCache {
-    private static final String VERSION = "probe-5";
+    private static final String VERSION = "probe-6";
     private static final String INDEX = "index";
     private static final String DISTINCT = "distinct";
     private static final Duration SETTLED = Duration.ofSeconds(3);

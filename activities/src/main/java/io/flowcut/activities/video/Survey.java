@@ -8,15 +8,17 @@ import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.Area;
 import io.flowcut.workflows.video.Footage.Overlay;
 import io.flowcut.workflows.video.LabelledFrames;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One look at the chosen frames of a video, in order: it finds repeats, bars, overlays and slow motion. */
+/** One look at the chosen frames of a video, in order: it finds repeats, idle frames, bars, overlays and slow motion. */
 final class Survey {
     private final RepeatFinder repeats = new RepeatFinder();
+    private final IdleFinder pauses = new IdleFinder();
     private final Pace pace = new Pace();
     private final Overlays overlays = new Overlays();
     private @Nullable Bars bars;
@@ -26,6 +28,7 @@ final class Survey {
     /** Takes the next frame, which is stored in this orientation. */
     void add(SmallPicture picture, Orientation orientation) {
         repeats.add(picture);
+        pauses.add(picture);
         Grey grey = picture.grey(orientation);
         if (bars == null) {
             small = new FrameSize(grey.width(), grey.height());
@@ -53,8 +56,10 @@ final class Survey {
      *
      * @param places the frames to work on, one of each span
      * @param distinct the number of frames that are no repeats
+     * @param stride the mean number of these in a span of slow motion
+     * @param idle the number of frames that were skipped in pauses
      */
-    record Found(int[] places, View.Layout layout, int distinct) {}
+    record Found(int[] places, View.Layout layout, int distinct, double stride, int idle) {}
 
     /**
      * @param seen has the frames that were taken
@@ -66,12 +71,21 @@ final class Survey {
         int[] spans = settings.autoStride()
                 ? pace.spans(distinct, rate)
                 : IntStream.rangeClosed(0, distinct.length).toArray();
-        int[] starts = new int[spans.length - 1];
-        int[] places = new int[starts.length];
-        for (int i = 0; i < starts.length; i++) {
-            starts[i] = labelled.frame(distinct[spans[i]]);
+        BitSet idle = settings.skipIdle() ? pauses.finish() : new BitSet();
+        IntStream.Builder starts = IntStream.builder();
+        IntStream.Builder places = IntStream.builder();
+        int skipped = 0;
+        for (int i = 0; i + 1 < spans.length; i++) {
+            int start = distinct[spans[i]];
             // The masks of the middle frame are nearest to all of its span.
-            places[i] = labelled.frame(distinct[(spans[i] + spans[i + 1] - 1) / 2]);
+            int middle = distinct[(spans[i] + spans[i + 1] - 1) / 2];
+            if (idle.get(start) && idle.get(middle)) {
+                // It joins the span before it.
+                skipped += (spans[i + 1] < distinct.length ? distinct[spans[i + 1]] : frames) - start;
+            } else {
+                starts.add(labelled.frame(start));
+                places.add(labelled.frame(middle));
+            }
         }
         List<Overlay> fixed = overlays.finish(frames, seen.region()).stream()
                 .filter(any -> settings.ignoreOverlays())
@@ -79,8 +93,17 @@ final class Survey {
                         one.area(), labelled.frame(one.first()), Math.min(labelled.end(), labelled.frame(one.end()))))
                 .toList();
         return new Found(
-                places,
-                new View.Layout(starts, labelled, seen.width(), seen.height(), seen.region(), seen.ignored(), fixed),
-                distinct.length);
+                places.build().toArray(),
+                new View.Layout(
+                        starts.build().toArray(),
+                        labelled,
+                        seen.width(),
+                        seen.height(),
+                        seen.region(),
+                        seen.ignored(),
+                        fixed),
+                distinct.length,
+                (double) distinct.length / (spans.length - 1),
+                skipped);
     }
 }

@@ -235,7 +235,7 @@ public final class VideoProber {
     /**
      * What the user should know of a number of frames and their size.
      *
-     * @param distinct number of frames that do not repeat the one before
+     * @param distinct number of frames that are worked on
      */
     static List<String> warnings(int frames, int distinct, int width, int height) {
         List<String> warnings = new ArrayList<>();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The frames and pixels of a video that are worked on, and the way back from them to the original. A frame of the view stands for
- * a span of frames, which all get its masks: itself, its repeats, and its neighbours in slow motion. Not thread-safe.
+ * a span of frames, which all get its masks: itself, its repeats, the idle frames after it, and its neighbours in slow motion. Not thread-safe.
  */
 public final class View {
     private final int[] places;

@@ -82,7 +82,8 @@ final class ViewFinder {
                 layout.region(),
                 bars,
                 layout.overlays(),
-                Math.round(10.0 * found.distinct() / places.length) / 10.0,
+                Math.round(10 * found.stride()) / 10.0,
+                found.idle(),
                 whole.hdr().map(ToneMap::name).orElse(Footage.SDR),
                 toneMapped);
         boolean plain = layout.hasAllPixels()
@@ -104,7 +105,7 @@ final class ViewFinder {
         }
         List<String> warnings = new ArrayList<>(VideoProber.warnings(
                 layout.labelled().count(),
-                found.distinct(),
+                places.length,
                 layout.region().width(),
                 layout.region().height()));
         warnings.addAll(whole.warnings());

@@ -74,6 +74,23 @@ class RepeatFinderTest {
     }
 
     @Test
+    void oneFrameStandsForALongPauseOfANoisyCameraUnlessThatIsTurnedOff() throws Exception {
+        TestVideo video = TestVideo.motionJpeg("avi", WIDTH, HEIGHT)
+                .showing(frame -> square(frame < 5 ? 2 * frame : frame < 65 ? 10 : 2 * frame - 118, 3));
+
+        VideoInfo info = probe(video, 70);
+
+        assertThat(info.footage().idleFrames()).isEqualTo(19);
+        assertThat(info.footage().stride()).isEqualTo(1);
+        assertThat(View.of(info, store).span(25))
+                .containsExactlyElementsOf(IntStream.range(25, 45).boxed().toList());
+        VideoInfo all =
+                prober.probe(info.source().with(new FootageConfig("", "", 0, "", "", true, true, false, true, false)));
+        assertThat(all.view().frames()).isEqualTo(70);
+        assertThat(all.view().digest()).isNotEqualTo(info.view().digest());
+    }
+
+    @Test
     void aStillVideoIsOneFrameWithAWarning() throws Exception {
         VideoInfo info = probe(TestVideo.h264("mp4", WIDTH, HEIGHT).showing(frame -> square(0, 0)), 30);
         assertThat(info.frames()).isEqualTo(30);

@@ -42,7 +42,10 @@ public record FootageConfig(
         boolean autoStride,
 
         @Setting("whether HDR video (PQ, HLG) is tone-mapped to SDR")
-        boolean toneMap) {
+        boolean toneMap,
+
+        @Setting("whether the pauses of a fixed camera, in which only noise changes, are detected and labelled once")
+        boolean skipIdle) {
 
     private static final Pattern TIME = Pattern.compile("|\\d{1,9}f|(\\d{1,6}:){0,2}\\d{1,9}(\\.\\d+)?s?");
     private static final Pattern RECTANGLE = Pattern.compile("(\\d{1,5}(\\.\\d+)?%? *, *){3}\\d{1,5}(\\.\\d+)?%?");
@@ -50,7 +53,7 @@ public record FootageConfig(
     /** What is meant as a rectangle, and not as the name of a file. */
     private static final Pattern NUMBERS = Pattern.compile("[-+\\d.,:%x ]+");
 
-    public static final FootageConfig DEFAULT = new FootageConfig("", "", 0, "", "", true, true, true, true);
+    public static final FootageConfig DEFAULT = new FootageConfig("", "", 0, "", "", true, true, true, true, true);
 
     public FootageConfig {
         checkTime("footage.start", start);
@@ -127,14 +130,15 @@ public record FootageConfig(
     /** The same for the frames from {@code first} to before {@code after}. */
     public FootageConfig between(int first, int after) {
         return new FootageConfig(
-                first + "f", after + "f", fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap);
+                first + "f", after + "f", fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle);
     }
 
     public FootageConfig withoutToneMap() {
-        return new FootageConfig(start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, false);
+        return new FootageConfig(
+                start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, false, skipIdle);
     }
 
     public FootageConfig withoutAutoStride() {
-        return new FootageConfig(start, end, fps, region, ignore, cropBars, ignoreOverlays, false, toneMap);
+        return new FootageConfig(start, end, fps, region, ignore, cropBars, ignoreOverlays, false, toneMap, skipIdle);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
  * @param bars whether bars were cropped
  * @param overlays the first of the overlays that are ignored
  * @param stride the mean number of frames that share their masks because they show slow motion; else 1
+ * @param idleFrames frames that have the masks of an earlier one because only noise has changed since
  * @param hdr {@code PQ}, {@code HLG} or {@link #SDR}
  * @param toneMapped whether HDR frames were converted to SDR
  */
@@ -19,6 +20,7 @@ public record Footage(
         boolean bars,
         List<Overlay> overlays,
         double stride,
+        int idleFrames,
         String hdr,
         boolean toneMapped) {
 
@@ -36,6 +38,7 @@ public record Footage(
 
     /** Of a video that is labelled whole, and as it is. */
     public static Footage plain(int frames, int width, int height) {
-        return new Footage(LabelledFrames.all(frames), new Area(0, 0, width, height), false, List.of(), 1, SDR, false);
+        return new Footage(
+                LabelledFrames.all(frames), new Area(0, 0, width, height), false, List.of(), 1, 0, SDR, false);
     }
 }
