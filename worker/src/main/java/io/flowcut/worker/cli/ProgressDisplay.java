@@ -22,7 +22,7 @@ final class ProgressDisplay implements Job.Listener {
     private final boolean debug;
     private Optional<ProgressBar> bar = Optional.empty();
     private long nextLine = System.nanoTime();
-    private String lastText = "";
+    private String lastCounts = "";
     private long lastChange;
 
     ProgressDisplay(Terminal terminal, RunTracking tracking, boolean quiet, boolean debug) {
@@ -56,15 +56,17 @@ final class ProgressDisplay implements Job.Listener {
             shown.stepTo(job.done());
             shown.setExtraMessage(" " + job.stage() + StatusTable.details(job));
         } else if (System.nanoTime() >= nextLine) {
-            String text = StatusTable.line(job);
             nextLine = System.nanoTime() + LINE_NANOS;
-            if (!text.equals(lastText)) {
-                terminal.err().println(text);
-                lastText = text;
+            // The rate and the time left change even when nothing else does.
+            String counts = job.state() + job.stage() + StatusTable.details(job) + " " + job.done();
+            if (!counts.equals(lastCounts)) {
+                terminal.err().println(StatusTable.line(job));
+                lastCounts = counts;
                 lastChange = System.nanoTime();
             } else if (job.state().equals("running")) {
                 // Some work has nothing to count, such as loading a model.
-                terminal.err().println(text + "; the same for " + readable((System.nanoTime() - lastChange) * 1e-9));
+                String time = readable((System.nanoTime() - lastChange) * 1e-9);
+                terminal.err().println(StatusTable.line(job) + "; the same for " + time);
             }
         }
     }

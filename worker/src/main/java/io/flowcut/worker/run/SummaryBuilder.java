@@ -80,7 +80,7 @@ final class SummaryBuilder {
                 models(result.stats()),
                 withRest(steps(result.stats()), seconds),
                 GpuUse.of(result.stats(), config.pipeline()),
-                warnings(result),
+                warnings(result, labelled),
                 result.failures(),
                 () -> StreamSupport.stream(labelled.spliterator(), false)
                         .map(SummaryBuilder::video)
@@ -89,14 +89,20 @@ final class SummaryBuilder {
     }
 
     /** Those of the videos, and last whether the run found next to nothing. */
-    private List<String> warnings(DatasetResult result) {
+    private List<String> warnings(DatasetResult result, Iterable<VideoResult> labelled) {
         List<String> warnings = new ArrayList<>(result.warnings());
-        // Fewer masks than that cannot be in half of the frames.
-        if (2 * result.masks() < result.frames()) {
+        // Fewer masks than that cannot be in half of the frames. Idle frames are expected to have none.
+        if (2 * result.masks() < result.frames() && 2 * result.masks() < result.frames() - idleFrames(labelled)) {
             warnings.add("most frames have no mask (" + result.masks() + " masks in " + result.frames() + " frames); "
                     + likelyCause(result));
         }
         return warnings;
+    }
+
+    private static long idleFrames(Iterable<VideoResult> labelled) {
+        return StreamSupport.stream(labelled.spliterator(), false)
+                .mapToLong(video -> video.info().footage().idleFrames())
+                .sum();
     }
 
     private String likelyCause(DatasetResult result) {
