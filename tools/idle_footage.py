@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""What idle footage costs: a fixed camera with sensor noise that always sees an object, and one that does in a twentieth of its frames.
+"""What idle footage costs: a noisy fixed camera that always sees an object, and one that does in 5% of its frames.
 
     tools/idle_footage.py OUT [--frames 2000] [--size 854x480] [--noise 4]
 
-It needs NumPy and OpenCV. OUT must not be there yet. For each video it prints the CPU time and the IoU of all masks with the ground
-truth. Then it labels 500 frames of the idle video with footage.skipIdle=false, and compares the masks. FLOWCUT names another
-program than ./flowcut.
+It needs NumPy and OpenCV. OUT must not be there yet. For each video it prints the CPU time and the IoU of all masks
+with the ground truth. Then it labels 500 frames of the idle video with footage.skipIdle=false, and compares the
+masks. FLOWCUT names another program than ./flowcut.
 """
 
 import argparse
@@ -75,7 +75,7 @@ def label(video: pathlib.Path, out: pathlib.Path, *options: str) -> float:
 
 
 def masks(out: pathlib.Path) -> Iterator[NDArray[np.bool_]]:
-    return (np.asarray(cv2.imread(str(file))).any(axis=2) for file in sorted(out.glob("masks/*/*.png")))
+    return (np.asarray(cv2.imread(str(file), cv2.IMREAD_GRAYSCALE)) > 0 for file in sorted(out.glob("masks/*/*.png")))
 
 
 def iou(some: Iterator[NDArray[np.bool_]], others: Iterator[NDArray[np.bool_]]) -> float:
