@@ -109,7 +109,7 @@ final class ReviewCommand extends BaseCommand {
             new Signals(
                             stop,
                             terminal().err(),
-                            "stopping; the labels get the last edits (a second signal stops at once)")
+                            "stopping; the labels and the report get the last edits (a second signal stops at once)")
                     .install();
             if (!server.isLoopback()) {
                 note(

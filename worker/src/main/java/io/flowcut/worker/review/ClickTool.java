@@ -35,22 +35,29 @@ import org.jspecify.annotations.Nullable;
 final class ClickTool implements AutoCloseable {
     private static final String SUGGESTED = "sam2.1-hiera-tiny";
 
-    /** Propagations that can go on or be saved; each tab has at most one. */
-    private static final int PROPAGATIONS = 4;
+    /** Propagations that can go on, each with what SAM has seen of its video. */
+    private static final int RUNNING = 2;
+
+    /** Propagations that can be saved; each tab has at most one. */
+    private static final int UNSAVED = 8;
 
     private final ModelRuntime runtime;
     private final OutlineConfig outline;
     private final ArtifactStore store;
     private final Frames frames;
     private final Cache<String, Running> running =
-            Caffeine.newBuilder().maximumSize(PROPAGATIONS).build();
+            Caffeine.newBuilder().maximumSize(RUNNING).build();
+    private final Cache<String, Drawn> drawn =
+            Caffeine.newBuilder().maximumSize(UNSAVED).build();
     private @Nullable Open open;
 
     /** SAM on the video that was clicked in last. It sees the frames of the view, since repeats share their masks. */
     private record Open(VideoInfo video, View view, ClickTracker tracker) {}
 
+    private record Running(Open on, Propagation propagation) {}
+
     /** @param masks by frame of the whole video */
-    private record Running(Open on, Propagation propagation, Map<Integer, Rle> masks) {}
+    private record Drawn(VideoInfo video, Map<Integer, Rle> masks) {}
 
     /**
      * Clicks in one frame.
@@ -102,19 +109,21 @@ final class ClickTool implements AutoCloseable {
                 .propagate(clicks, range)
                 .orElseThrow(() -> FlowCutException.badInput("SAM", "it sees no object at these clicks"));
         String id = UUID.randomUUID().toString();
-        running.put(id, new Running(on, propagation, new ConcurrentHashMap<>()));
+        running.put(id, new Running(on, propagation));
+        drawn.put(id, new Drawn(video.info(), new ConcurrentHashMap<>()));
         return id;
     }
 
     synchronized Step next(String id, VideoInfo video) {
-        Running run = find(id, video);
-        if (run.propagation().remaining() == 0) {
-            throw new Conflict("The propagation has ended.");
-        }
+        Map<Integer, Rle> masks = find(id, video).masks();
+        Running run = Optional.ofNullable(running.getIfPresent(id)).orElseThrow(ClickTool::forgotten);
         Propagation.Step step = run.propagation().next();
         Rle mask = inWhole(run.on(), step.mask(), step.frame());
         View view = run.on().view();
-        view.span(step.frame()).forEach(frame -> run.masks().put(frame, mask));
+        view.span(step.frame()).forEach(frame -> masks.put(frame, mask));
+        if (run.propagation().remaining() == 0) {
+            running.invalidate(id);
+        }
         return new Step(view.start(step.frame()), mask, run.propagation().remaining());
     }
 
@@ -123,10 +132,14 @@ final class ClickTool implements AutoCloseable {
         return Map.copyOf(find(id, video).masks());
     }
 
-    private Running find(String id, VideoInfo video) {
-        return Optional.ofNullable(running.getIfPresent(id))
-                .filter(run -> run.on().video().digest().equals(video.digest()))
-                .orElseThrow(() -> new Conflict("The propagation is no longer known. Click again."));
+    private Drawn find(String id, VideoInfo video) {
+        return Optional.ofNullable(drawn.getIfPresent(id))
+                .filter(one -> one.video().digest().equals(video.digest()))
+                .orElseThrow(ClickTool::forgotten);
+    }
+
+    private static Conflict forgotten() {
+        return new Conflict("The propagation has ended, or has made room for those of other tabs. Click again.");
     }
 
     private static ClickTracker.Clicks clicks(Open on, OpenVideo video, Prompt prompt) {

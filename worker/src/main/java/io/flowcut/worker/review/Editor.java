@@ -120,6 +120,7 @@ final class Editor {
                             labels.card(part.video()).revision()));
                 }
             }
+            labels.saved();
             return remember(changes);
         } finally {
             publisher.leave();

@@ -171,7 +171,7 @@ final class OpenLabels {
         return OpenVideo.of(video, found, corrections, storage.artifacts());
     }
 
-    /** Stores the corrections of a video. They also hold for its copies. */
+    /** Stores the corrections of a video, which also hold for its copies. The last call of an edit is followed by {@link #saved}. */
     synchronized void save(OpenVideo video, Corrections corrections) {
         CheckedTracks checked = loaded.checked();
         checked.put(video.info(), corrections);
@@ -179,7 +179,6 @@ final class OpenLabels {
         // If the writing fails, the folder is read again: what was put must not be written with a later edit.
         loaded.stamps().distrust(Stamps.Part.CORRECTIONS);
         checked.write();
-        loaded.stamps().watch(Stamps.Part.CORRECTIONS);
         String own = video.info().source().videoId();
         loaded.videos().forEach((id, other) -> {
             if (!id.equals(own) && other.info().digest().equals(video.info().digest())) {
@@ -190,6 +189,11 @@ final class OpenLabels {
         OpenVideo now = OpenVideo.of(video.result(), video.found(), stored, storage.artifacts());
         open.put(own, now);
         note(now);
+    }
+
+    /** Takes the stored corrections for our own. */
+    synchronized void saved() {
+        loaded.stamps().watch(Stamps.Part.CORRECTIONS);
     }
 
     private VideoCard note(OpenVideo video) {

@@ -2,6 +2,7 @@ package io.flowcut.worker.review;
 
 import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.worker.run.FolderInUse;
 import io.flowcut.workflows.video.VideoInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,6 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Brings saved edits into the labels, whenever the person pauses. From an edit until then it has the folder's lock, so that no run of this
@@ -22,6 +25,8 @@ final class Publisher implements AutoCloseable {
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
+
+    private static final Logger log = LoggerFactory.getLogger(Publisher.class);
 
     private final CorrectedOutput output;
     private final OpenLabels labels;
@@ -39,6 +44,9 @@ final class Publisher implements AutoCloseable {
     /** Whether it is not known which corrections the labels lack. */
     private boolean all;
 
+    /** Whether the report lacks edits. It takes longer than the labels, and the page shows the same, so it is written at the end. */
+    private boolean unreported;
+
     private boolean writing;
     private Instant lastEdit = Instant.MIN;
     private CorrectedOutput.Start seen;
@@ -51,8 +59,8 @@ final class Publisher implements AutoCloseable {
         seen = labels.start();
         all = output.isUnfinished();
         chore = new Chore("publisher", "the edits are saved, but the labels cannot be written", () -> {
-            if (quiet.hasLasted(pause)) {
-                publish();
+            if (quiet.hasLasted(pause) && isPending()) {
+                publish(false);
             }
         });
         chore.start();
@@ -125,14 +133,11 @@ final class Publisher implements AutoCloseable {
         return chore.problem();
     }
 
-    private void publish() {
-        if (!isPending()) {
-            return;
-        }
+    private void publish(boolean report) {
         long began = System.nanoTime();
         boolean done = false;
         try {
-            write();
+            write(report);
             done = true;
         } catch (Conflict e) {
             // The next round starts from what the other run wrote.
@@ -151,7 +156,7 @@ final class Publisher implements AutoCloseable {
         pause = Collections.min(List.of(LONGEST_PAUSE, Collections.max(List.of(SHORTEST_PAUSE, taken))));
     }
 
-    private void write() {
+    private void write(boolean report) {
         CorrectedOutput.Writer open;
         CorrectedOutput.Start start;
         Stamps stamps;
@@ -167,6 +172,7 @@ final class Publisher implements AutoCloseable {
             edited.clear();
             all = false;
             writing = true;
+            unreported = !report;
         }
         output.requireVideos(start);
         // Edits go on meanwhile. One that this writing sees only in part is written again by the next.
@@ -178,6 +184,7 @@ final class Publisher implements AutoCloseable {
                     video -> every
                             ? checked.has(video.info())
                             : videos.contains(video.info().digest()),
+                    report,
                     replace -> replace(stamps, replace));
         } finally {
             synchronized (labels) {
@@ -206,10 +213,18 @@ final class Publisher implements AutoCloseable {
         }
     }
 
-    /** Writes what is still pending. */
+    /** Writes what is still pending, and the report. */
     @Override
     public void close() {
         chore.close();
-        publish();
+        synchronized (labels) {
+            try {
+                while (isPending() || unreported) {
+                    publish(true);
+                }
+            } catch (FolderInUse e) {
+                log.info("the run that is at work in the folder writes the labels and the report");
+            }
+        }
     }
 }

@@ -182,10 +182,23 @@ public final class CorrectedOutput {
          * Writes the labels and the report anew.
          *
          * @param changed tells the videos whose masks have to be written
+         */
+        public void publish(Start start, CheckedTracks checked, Predicate<VideoResult> changed) {
+            publish(start, checked, changed, true, Runnable::run);
+        }
+
+        /**
+         * The same, for a caller that writes them again and again.
+         *
+         * @param report whether the report is written as well
          * @param replacing is given the step that replaces the earlier labels, and runs it
          */
         public void publish(
-                Start start, CheckedTracks checked, Predicate<VideoResult> changed, Consumer<Runnable> replacing) {
+                Start start,
+                CheckedTracks checked,
+                Predicate<VideoResult> changed,
+                boolean report,
+                Consumer<Runnable> replacing) {
             FlowCutConfig settings = settings(start);
             ArtifactStore store = storage.artifacts();
             String labelledBy = start.summary().path("labelledBy").asText();
@@ -221,7 +234,8 @@ public final class CorrectedOutput {
                         new SummaryBuilder(start.name(), settings, labelledBy, staging),
                         result,
                         start.started(),
-                        start.started().plus(taken));
+                        start.started().plus(taken),
+                        report);
             }
         }
 
@@ -236,7 +250,7 @@ public final class CorrectedOutput {
                 Start start = start();
                 requireVideos(start);
                 CheckedTracks checked = corrections();
-                publish(start, checked, video -> checked.has(video.info()), Runnable::run);
+                publish(start, checked, video -> checked.has(video.info()));
                 end();
             }
         }

@@ -89,8 +89,7 @@ public final class ImportRun {
                         checked,
                         video -> unfinished
                                 ? checked.has(video.info())
-                                : corrected.contains(video.info().digest()),
-                        Runnable::run);
+                                : corrected.contains(video.info().digest()));
                 writer.end();
             }
             return new Report(

@@ -212,9 +212,10 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
     static Labelled summarise(Job.Opened job, String name, DatasetResult result, Instant ended) {
         SummaryBuilder summaries =
                 new SummaryBuilder(name, job.config(), job.config().pipeline().labelledBy(), job.staging());
-        return summarise(job.folder(), job.staging(), job.storage(), summaries, result, job.started(), ended);
+        return summarise(job.folder(), job.staging(), job.storage(), summaries, result, job.started(), ended, true);
     }
 
+    /** @param report whether the report is written; it takes longer than the labels */
     static Labelled summarise(
             RunFolder folder,
             RunFolder.Staging staging,
@@ -222,16 +223,19 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
             SummaryBuilder summaries,
             DatasetResult result,
             Instant started,
-            Instant ended) {
+            Instant ended,
+            boolean report) {
         ArtifactStore store = storage.artifacts();
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
         RunSummary summary = summaries.build(result, labelled, started, ended);
-        CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri());
-        StepProgress images = staging.progress().tally("images in the report");
-        new HtmlReport(video -> new CountedFrames(WorkingFrames.open(video, storage), images), checked::of)
-                .write(folder.local(), summary, labelled, store);
-        staging.publishLocal(OutputNames.REPORT);
-        staging.publishLocal(OutputNames.PREVIEW);
+        if (report) {
+            CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri());
+            StepProgress images = staging.progress().tally("images in the report");
+            new HtmlReport(video -> new CountedFrames(WorkingFrames.open(video, storage), images), checked::of)
+                    .write(folder.local(), summary, labelled, store);
+            staging.publishLocal(OutputNames.REPORT);
+            staging.publishLocal(OutputNames.PREVIEW);
+        }
         new StoredLabels(storage).record(folder, staging, result);
         staging.write(OutputNames.SUMMARY, summaries.json(summary));
         // Videos are read from the store, which will be closed.

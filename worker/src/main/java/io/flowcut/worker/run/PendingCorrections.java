@@ -52,7 +52,7 @@ public final class PendingCorrections {
         while (true) {
             try {
                 return output.lock();
-            } catch (RunFolder.InUse e) {
+            } catch (FolderInUse e) {
                 if (System.nanoTime() - end > 0) {
                     throw e;
                 }

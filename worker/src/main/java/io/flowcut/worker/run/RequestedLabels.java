@@ -78,7 +78,8 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
                     request.config().labelledBy(),
                     staging);
             Instant started = Instant.ofEpochMilli(labels.opened().startedMillis());
-            return LabelJob.summarise(folder, staging, storage, summaries, labels.result(), started, Instant.now());
+            return LabelJob.summarise(
+                    folder, staging, storage, summaries, labels.result(), started, Instant.now(), true);
         }
     }
 

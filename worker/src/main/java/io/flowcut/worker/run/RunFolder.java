@@ -12,7 +12,6 @@ import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -98,14 +97,7 @@ final class RunFolder implements AutoCloseable {
             // Held by another run in this process.
         }
         channel.close();
-        throw new InUse(out);
-    }
-
-    /** Another run of this machine has the folder. */
-    static final class InUse extends FlowCutException {
-        InUse(String out) {
-            super(ErrorType.STORAGE, out + ": another run is at work in this folder");
-        }
+        throw new FolderInUse(out);
     }
 
     String uri() {

@@ -15,8 +15,11 @@ import java.util.stream.Stream;
 
 /** Chooses among SAM's answers to the clicks in one frame. Not thread-safe. */
 final class ClickChoice {
-    /** Points of a mask that is mended which join the clicks. Each is also asked alone, since some lie on what is to go. */
-    private static final int ANCHORS = 4;
+    /** Points of a mask that is mended which join the clicks: each prompt has so many of them, the deepest first. */
+    private static final List<Integer> ANCHORS = List.of(1, 2, 4, 7);
+
+    /** Share of a mask that one negative click takes away at most; a larger answer is the whole of it. */
+    private static final double MOST_TAKEN = 0.85;
 
     /** From this IoU on, two answers are no alternatives. */
     private static final double ALIKE = 0.85;
@@ -34,7 +37,11 @@ final class ClickChoice {
     private record Answer(Proposal proposal, Rle mask, long missed) {}
 
     /** A place in pixels of the image that SAM sees. */
-    private record Point(float x, float y, boolean on) {}
+    private record Point(float x, float y, boolean on) {
+        Point inverted() {
+            return new Point(x, y, !on);
+        }
+    }
 
     ClickChoice(Segmenter segmenter, Crops crops, int width, int height) {
         this.segmenter = segmenter;
@@ -55,11 +62,8 @@ final class ClickChoice {
      */
     Optional<SamMask> first(int frame, List<Click> clicks, Optional<Rle> earlier, int choice) {
         Crop crop = crop(frame, earlier, clicks);
-        // SAM is often surest of a part, such as a shirt, but people click on whole objects.
-        ToDoubleFunction<Answer> weight = earlier.map(mask -> likeness(crop, mask))
-                .orElse(answer ->
-                        answer.mask().area() * Math.pow(answer.proposal().score(), 10));
-        List<Answer> answers = answers(crop, clicks, earlier, weight);
+        Optional<Rle> kept = earlier.map(mask -> kept(crop, within(crop, mask), clicks));
+        List<Answer> answers = answers(crop, clicks, kept);
         return answers.isEmpty() ? Optional.empty() : mask(crop, answers.get(Math.floorMod(choice, answers.size())));
     }
 
@@ -69,9 +73,9 @@ final class ClickChoice {
     }
 
     /** The same object in a crop of its own, which SAM has to encode first. */
-    SamMask closer(SamMask rough, List<Click> clicks, Optional<Rle> earlier) {
+    SamMask closer(SamMask rough, List<Click> clicks) {
         Crop better = crop(rough.frame(), Optional.of(rough.mask()), clicks);
-        return answers(better, clicks, earlier, likeness(better, rough.mask())).stream()
+        return answers(better, clicks, Optional.of(within(better, rough.mask()))).stream()
                 .findFirst()
                 .flatMap(answer -> mask(better, answer))
                 .orElse(rough);
@@ -91,9 +95,31 @@ final class ClickChoice {
         return new Box((int) (click.x() * (whole.width() - 1)), (int) (click.y() * (whole.height() - 1)), 1, 1);
     }
 
-    private ToDoubleFunction<Answer> likeness(Crop crop, Rle mask) {
-        Rle seen = within(crop, mask);
-        return answer -> answer.mask().iou(seen) * Math.pow(answer.proposal().score(), 4);
+    /** SAM is often surest of a part, such as a shirt, but people click on whole objects. */
+    private static double wholeness(Answer answer) {
+        return answer.mask().area() * Math.pow(answer.proposal().score(), 10);
+    }
+
+    /** A mask without the objects that negative clicks are on. Both are at the size of the logits. */
+    private Rle kept(Crop crop, Rle mask, List<Click> clicks) {
+        List<Point> wanted = clicks.stream()
+                .filter(Click::on)
+                .map(click -> point(crop, click).inverted())
+                .toList();
+        Rle rest = mask;
+        for (Click click : clicks.stream().filter(one -> !one.on()).toList()) {
+            List<Point> unwanted = Stream.concat(
+                            wanted.stream(), Stream.of(point(crop, click).inverted()))
+                    .toList();
+            Rle before = rest;
+            rest = ask(crop, unwanted, unwanted)
+                    .filter(answer -> answer.missed() == 0
+                            && Rle.intersection(answer.mask(), before) < MOST_TAKEN * before.area())
+                    .max(Comparator.comparingDouble(ClickChoice::wholeness))
+                    .map(answer -> before.without(answer.mask()))
+                    .orElse(before);
+        }
+        return rest;
     }
 
     /** A mask of the frame at the size of the logits of a crop. */
@@ -101,16 +127,24 @@ final class ClickChoice {
         return Rle.encode(mask.decode().cut(crop.box())).resized(segmenter.logits(), segmenter.logits());
     }
 
-    /** Answers that differ from each other, those that obey the clicks first. */
-    private List<Answer> answers(
-            Crop crop, List<Click> clicks, Optional<Rle> earlier, ToDoubleFunction<Answer> weight) {
+    /**
+     * Answers that differ from each other, those that obey the clicks first.
+     *
+     * @param like what the object looks like so far, at the size of the logits
+     */
+    private List<Answer> answers(Crop crop, List<Click> clicks, Optional<Rle> like) {
         List<Point> points = clicks.stream().map(click -> point(crop, click)).toList();
+        List<Point> anchors = like.map(ClickChoice::anchors).orElse(List.of());
+        ToDoubleFunction<Answer> weight = answer -> like.map(
+                        mask -> answer.mask().iou(mask) * answer.proposal().score())
+                .orElseGet(() -> wholeness(answer));
         List<Answer> distinct = new ArrayList<>();
-        prompts(points, earlier.map(mask -> anchors(crop, mask)).orElse(List.of())).stream()
-                .flatMap(prompt -> segmenter.propose(crop, prompt(prompt)).stream())
-                .map(proposal -> answer(proposal, points))
-                .filter(answer ->
-                        answer.proposal().presence() > 0 && answer.mask().area() > 0)
+        Stream.concat(Stream.of(0), ANCHORS.stream())
+                .map(count -> Stream.concat(anchors.stream().limit(count), points.stream())
+                        .toList())
+                .filter(prompt -> prompt.stream().anyMatch(Point::on))
+                .distinct()
+                .flatMap(prompt -> ask(crop, prompt, points))
                 .sorted(Comparator.comparingLong(Answer::missed)
                         .thenComparing(Comparator.comparingDouble(weight).reversed()))
                 .forEachOrdered(answer -> {
@@ -122,24 +156,17 @@ final class ClickChoice {
         return distinct;
     }
 
-    private static List<List<Point>> prompts(List<Point> clicks, List<Point> anchors) {
-        List<List<Point>> added = new ArrayList<>();
-        if (clicks.stream().anyMatch(Point::on)) {
-            added.add(List.of());
-        }
-        anchors.forEach(anchor -> added.add(List.of(anchor)));
-        if (anchors.size() > 1 && clicks.stream().allMatch(Point::on)) {
-            added.add(anchors);
-        }
-        return added.stream()
-                .map(more -> Stream.concat(more.stream(), clicks.stream()).toList())
-                .toList();
+    /** @param clicks what the answers are held against */
+    private Stream<Answer> ask(Crop crop, List<Point> prompt, List<Point> clicks) {
+        return segmenter.propose(crop, prompt(prompt)).stream()
+                .map(proposal -> answer(proposal, clicks))
+                .filter(answer ->
+                        answer.proposal().presence() > 0 && answer.mask().area() > 0);
     }
 
-    private List<Point> anchors(Crop crop, Rle mask) {
+    private static List<Point> anchors(Rle mask) {
         try (PlaneFilter filter = new PlaneFilter()) {
-            return MaskPrompts.points(within(crop, mask).decode(), filter).stream()
-                    .limit(ANCHORS)
+            return MaskPrompts.points(mask.decode(), filter).stream()
                     .map(point -> new Point(point[0], point[1], true))
                     .toList();
         }

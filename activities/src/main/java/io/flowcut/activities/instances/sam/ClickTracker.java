@@ -68,7 +68,7 @@ public final class ClickTracker implements AutoCloseable {
             return Optional.empty();
         }
         return choice.first(clicks.frame(), clicks.points(), earlier, clicks.choice())
-                .map(mask -> quick || !choice.isRough(mask) ? mask : choice.closer(mask, clicks.points(), earlier));
+                .map(mask -> quick || !choice.isRough(mask) ? mask : choice.closer(mask, clicks.points()));
     }
 
     @Override
