@@ -158,8 +158,8 @@ class ReviewBenchmark {
         Files.readAllLines(Path.of("/proc/" + server.pid() + "/status")).stream()
                 .filter(line -> line.startsWith("VmHWM"))
                 .forEach(line -> System.out.println("peak memory: " + line));
-        server.destroy();
-        server.waitFor();
+        // Nobody needs the report that it would write at its end.
+        server.destroyForcibly().waitFor();
     }
 
     private static List<Track> discs(VideoInfo video) {
