@@ -218,7 +218,16 @@ class ReviewPageTest {
         browser.await("#propagate:enabled", "Propagate");
         browser.type(Keys.ENTER);
         browser.await("#propagation", "");
-        browser.await("#add", "");
+        // Each frame gets the whole patience, since PyTorch is very slow on a busy machine.
+        for (List<String> shown = browser.texts("#click-state");
+                !shown.isEmpty();
+                shown = browser.texts("#click-state")) {
+            List<String> progress = shown;
+            Reviewed.await(
+                    "progress after " + progress,
+                    () -> !browser.texts("#click-state").equals(progress));
+            assertThat(browser.texts("#toast.failure")).isEmpty();
+        }
         awaitLabels();
     }
 
