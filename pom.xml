@@ -51,6 +51,7 @@
     <commons.lang.version>3.18.0</commons.lang.version>
     <caffeine.version>3.2.4</caffeine.version>
     <mlflow.version>2.17.2</mlflow.version>
+    <tribuo.version>4.3.2</tribuo.version>
     <okhttp.version>5.3.2</okhttp.version>
     <!-- S3Proxy, which the tests use, needs the same one. -->
     <jetty.version>12.1.12</jetty.version>

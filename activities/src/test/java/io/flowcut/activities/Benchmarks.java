@@ -12,9 +12,12 @@ import io.flowcut.activities.ncut.NormalizedCut;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.NcutCase;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.training.input.Configs;
 import io.flowcut.activities.training.session.DjlTrainingSession;
+import io.flowcut.activities.training.session.Mask2FormerLearner;
 import io.flowcut.activities.training.session.ShapeClips;
 import io.flowcut.activities.video.RgbImage;
+import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.CrfConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.io.BufferedReader;
@@ -152,11 +155,14 @@ public final class Benchmarks {
 
     /** The preset tiny; nobody else's code trains this model. */
     private void trainingStep() throws IOException {
-        TrainingConfig config = TrainingConfig.DEFAULT;
+        TrainingConfig config = Configs.training(Map.of(), Map.of(), AugmentationConfig.DEFAULT);
         ShapeClips clips =
                 new ShapeClips(16, config.network().height(), config.network().width());
-        try (DjlTrainingSession session =
-                DjlTrainingSession.open(new Engines(0), config, clips, ComputeDevice.CPU, Optional.empty())) {
+        try (DjlTrainingSession session = DjlTrainingSession.open(
+                new Engines(0),
+                config.loop(),
+                new Mask2FormerLearner(config, clips, Optional.empty()),
+                ComputeDevice.CPU)) {
             time("trainingStep", session::advance, 1, false);
         }
     }

@@ -111,7 +111,7 @@ final class VideoSegments {
     }
 
     private static long trueObjects(Segment segment) {
-        return segment.objects().stream().filter(object -> object.score() >= 1).count();
+        return segment.objects().stream().filter(Segment.SegmentObject::isTrue).count();
     }
 
     private static double meanScore(Segment segment) {

@@ -167,7 +167,8 @@ public final class MaskRefiner {
             if (mask.area() > 0) {
                 CoarseMask source = candidates.get(index).source();
                 ColourHistogram colours = ColourMeter.process(frame, mask);
-                masks.add(new FrameMask(Rle.encode(mask), source.score(), colours, source.identity()));
+                masks.add(
+                        new FrameMask(Rle.encode(mask), source.score(), colours, source.identity(), source.category()));
             }
         }
         return List.copyOf(masks);

@@ -7,7 +7,6 @@ import io.flowcut.activities.flow.FramePairing;
 import io.flowcut.activities.foreground.MovingTokens;
 import io.flowcut.activities.foreground.TokensStep;
 import io.flowcut.activities.ncut.NcutStep;
-import io.flowcut.activities.prediction.PredictStep;
 import io.flowcut.activities.step.ActivityBoundary;
 import io.flowcut.activities.step.FrameRunner;
 import io.flowcut.activities.step.Records;
@@ -21,6 +20,7 @@ import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.video.ChunkActivities;
+import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
@@ -159,8 +159,7 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
         return ActivityBoundary.call(progress -> runner.run(
                 keys(chunk).tokenMasks(chunk.frames()),
                 chunk.frames(),
-                () -> new PredictStep(
-                        video, config, videos.apply(video), methods.trained().open(config.model())),
+                () -> methods.trained().open(config.model()).step(video, config, videos.apply(video)),
                 store,
                 progress));
     }

@@ -54,6 +54,7 @@ public final class ChunkKeys {
     private final String look;
     private final String fusion;
     private final String outliner;
+    private final Optional<TrainedModels.Summary> trained;
     private final Map<Step, List<ModelUse>> models = new EnumMap<>(Step.class);
 
     /** How flow is estimated and objects are found; a worker makes it by the settings of a request. */
@@ -87,6 +88,9 @@ public final class ChunkKeys {
                             .toList());
         }
         outliner = outliner(methods);
+        trained = config.prediction().named()
+                ? Optional.of(methods.trained().summary(config.prediction().model()))
+                : Optional.empty();
         boolean asksWhatMoves = false;
         network = switch (config.steps()) {
             case MOTION -> "";
@@ -99,7 +103,7 @@ public final class ChunkKeys {
                     yield features.identity();
                 }
             }
-            case MODEL -> methods.trained().digest(config.prediction().model());
+            case MODEL -> trained.orElseThrow().digest();
         };
         cutsByWhatMoves = asksWhatMoves;
     }
@@ -188,7 +192,14 @@ public final class ChunkKeys {
 
     /** How the masks are refined. */
     CrfConfig crf() {
-        return config.steps() == ChunkSteps.MOTION ? MaskRefiner.forFineMasks(config.crf()) : config.crf();
+        boolean fine = config.steps() == ChunkSteps.MOTION
+                || trained.filter(TrainedModels.Summary::seesSingleFrames).isPresent();
+        return fine ? MaskRefiner.forFineMasks(config.crf()) : config.crf();
+    }
+
+    /** The classes that a trained model gives its masks; none where nothing names them before the matching. */
+    List<String> classes() {
+        return trained.map(TrainedModels.Summary::classes).orElse(List.of());
     }
 
     StepKey refined(FrameRange chunk) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.crf.CrfStep;
 import io.flowcut.activities.crf.MaskRefiner;
 import io.flowcut.activities.crf.RefinerLending;
@@ -16,13 +17,16 @@ import io.flowcut.activities.step.Records;
 import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoProber;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.ChunkSteps.Step;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities;
 import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
@@ -183,7 +187,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
                     masks,
                     Stream.concat(keys.chunks().flatMap(chunk -> keys.all(chunk).stream()), outlines)
                             .toList());
-            return new VideoMatching(store)
+            MatchingResult matched = new VideoMatching(store)
                     .process(
                             video.video(),
                             sources,
@@ -191,6 +195,14 @@ public final class VideoActivitiesImpl implements VideoActivities {
                             video.config(),
                             progress.counting(
                                     "frames matched", video.video().view().frames()));
+            return keys.classes().isEmpty() ? matched : matched.with(namedByModel(keys.classes(), matched));
         });
+    }
+
+    private Naming namedByModel(List<String> classes, MatchingResult matched) {
+        ClassDefinitions definitions = new ClassDefinitions(
+                classes.stream().map(ClassDefinitions.Definition::of).toList(), List.of());
+        return new Naming(
+                PipelineConfig.MODEL, definitions.store(store), JsonLines.store(store, List.of()), matched.chunks(), 0);
     }
 }

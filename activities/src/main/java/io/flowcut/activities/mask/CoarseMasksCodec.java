@@ -14,9 +14,12 @@ import java.util.zip.InflaterInputStream;
 
 /**
  * Token masks of a frame as deflated bytes: rows, columns and number of masks, then for each its score and a byte for each
- * token. Where the masks have identities, these follow.
+ * token. Where the masks have identities or classes, these follow.
  */
 public final class CoarseMasksCodec {
+    private static final int IDENTITIES = 1;
+    private static final int CLASSES = 2;
+
     private CoarseMasksCodec() {}
 
     public static byte[] encode(CoarseMasks frame) {
@@ -30,11 +33,17 @@ public final class CoarseMasksCodec {
                 out.write(mask.tokens());
             }
             if (frame.masks().stream().anyMatch(mask -> mask.identity() != null)) {
-                out.writeBoolean(true);
+                out.writeByte(IDENTITIES);
                 for (CoarseMask mask : frame.masks()) {
                     Identity identity = Objects.requireNonNull(mask.identity(), "all masks have an identity, or none");
                     out.writeInt(identity.since());
                     out.writeInt(identity.number());
+                }
+            }
+            if (frame.masks().stream().anyMatch(mask -> mask.category() != null)) {
+                out.writeByte(CLASSES);
+                for (CoarseMask mask : frame.masks()) {
+                    out.writeUTF(Objects.requireNonNullElse(mask.category(), ""));
                 }
             }
         } catch (IOException e) {
@@ -60,11 +69,21 @@ public final class CoarseMasksCodec {
                 in.readFully(tokens);
                 masks.add(new CoarseMask(rows, columns, tokens, score));
             }
-            if (in.read() > 0) {
+            for (int part = in.read(); part > 0; part = in.read()) {
                 for (int i = 0; i < count; i++) {
                     CoarseMask mask = masks.get(i);
-                    Identity identity = new Identity(in.readInt(), in.readInt(), false);
-                    masks.set(i, new CoarseMask(rows, columns, mask.tokens(), mask.score(), identity));
+                    Identity identity =
+                            part == IDENTITIES ? new Identity(in.readInt(), in.readInt(), false) : mask.identity();
+                    String category = part == CLASSES ? in.readUTF() : "";
+                    masks.set(
+                            i,
+                            new CoarseMask(
+                                    rows,
+                                    columns,
+                                    mask.tokens(),
+                                    mask.score(),
+                                    identity,
+                                    category.isEmpty() ? null : category));
                 }
             }
             return new CoarseMasks(rows, columns, masks);

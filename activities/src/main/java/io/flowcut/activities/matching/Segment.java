@@ -1,5 +1,6 @@
 package io.flowcut.activities.matching;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.video.View;
@@ -41,7 +42,8 @@ public record Segment(List<Integer> frames, List<SegmentObject> objects) {
                         object.score(),
                         IntStream.range(0, frames.size())
                                 .mapToObj(i -> view.inWhole(object.masks().get(i), frames.get(i)))
-                                .toList()))
+                                .toList(),
+                        object.category()))
                 .toList();
         return new Segment(frames, placed).renumbered(view);
     }
@@ -67,6 +69,17 @@ public record Segment(List<Integer> frames, List<SegmentObject> objects) {
         /** An object without a class. */
         public SegmentObject(double score, List<Rle> masks) {
             this(score, masks, null);
+        }
+
+        /** The name of its class, which may be {@link ClassNames#NONE}. */
+        public String className() {
+            return category == null ? ClassNames.NONE : category;
+        }
+
+        /** Whether it is ground truth, or a person checked it. Only these have the score 1. */
+        @JsonIgnore
+        public boolean isTrue() {
+            return score >= 1;
         }
 
         /** The object as a track through the segment's own frames, whose first is 0. */

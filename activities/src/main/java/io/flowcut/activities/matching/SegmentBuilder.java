@@ -116,7 +116,7 @@ public final class SegmentBuilder {
                 FrameMask first = earlier.get(i);
                 FrameMask second = later.get(partners[i]);
                 objects.add(new Segment.SegmentObject(
-                        (first.score() + second.score()) / 2, List.of(first.mask(), second.mask())));
+                        (first.score() + second.score()) / 2, List.of(first.mask(), second.mask()), first.category()));
             }
         }
         return objects;

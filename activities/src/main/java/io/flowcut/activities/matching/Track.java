@@ -53,6 +53,6 @@ public record Track(
                 view.span(mask.frame()).forEach(frame -> all.add(new TrackMask(frame, pixels, mask.score())));
             }
         }
-        return all.isEmpty() ? Optional.empty() : Optional.of(new Track(id, score, all));
+        return all.isEmpty() ? Optional.empty() : Optional.of(new Track(id, score, all, named));
     }
 }

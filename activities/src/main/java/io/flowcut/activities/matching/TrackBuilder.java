@@ -112,6 +112,7 @@ public final class TrackBuilder {
             GridMask expected = live.get(owner);
             double stability = expected != null ? expected.iou(cells.get(i)) : frames == 0 ? 1 : 0;
             owner.see(Sighting.of(frames, found.get(i), cells.get(i), stability));
+            owner.vote(found.get(i));
             live.put(owner, cells.get(i));
         }
         frames++;
@@ -157,7 +158,7 @@ public final class TrackBuilder {
                                 .reversed())
                         .toList();
         List<Track> tracks = new ArrayList<>();
-        best.forEach(one -> tracks.add(new Track(tracks.size() + 1, one.score(power), one.masks())));
+        best.forEach(one -> tracks.add(new Track(tracks.size() + 1, one.score(power), one.masks(), one.named())));
         return tracks;
     }
 

@@ -4,10 +4,13 @@ import io.flowcut.activities.mask.ColourHistogram;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.workflows.config.ClassNames;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +35,25 @@ final class Tracklet {
     /** Of each identity that it has, since when that holds. */
     private final Set<Integer> identified = new HashSet<>();
 
+    /** The sum of the scores of its masks, by their class. */
+    private final Map<String, Double> votes = new TreeMap<>();
+
     private boolean whole;
+
+    void vote(FrameMask mask) {
+        votes.merge(Objects.requireNonNullElse(mask.category(), ClassNames.NONE), mask.score(), Double::sum);
+    }
+
+    /** The class that most of its masks have, with their share as its score; null where that is none. */
+    @Nullable
+    TrackClass named() {
+        double all = votes.values().stream().mapToDouble(Double::doubleValue).sum();
+        return votes.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .filter(best -> !best.getKey().equals(ClassNames.NONE))
+                .map(best -> new TrackClass(best.getKey(), best.getValue() / all))
+                .orElse(null);
+    }
 
     void identify(Identity identity) {
         whole |= identity.whole();
@@ -115,6 +136,7 @@ final class Tracklet {
     void join(Tracklet other) {
         identified.addAll(other.identified);
         whole |= other.whole;
+        other.votes.forEach((name, vote) -> votes.merge(name, vote, Double::sum));
         other.sightings.values().forEach(this::see);
     }
 

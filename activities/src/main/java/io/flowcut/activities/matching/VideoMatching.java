@@ -172,7 +172,8 @@ public final class VideoMatching {
                 track.score(),
                 track.masks().stream()
                         .map(mask -> new TrackMask(frames + mask.frame(), mask.mask(), mask.score()))
-                        .toList());
+                        .toList(),
+                track.named());
     }
 
     /** Numbered from the best one on. */
@@ -180,7 +181,8 @@ public final class VideoMatching {
         List<Track> numbered = new ArrayList<>(tracks.size());
         tracks.stream()
                 .sorted(Comparator.comparingDouble(Track::score).reversed())
-                .forEachOrdered(track -> numbered.add(new Track(numbered.size() + 1, track.score(), track.masks())));
+                .forEachOrdered(track ->
+                        numbered.add(new Track(numbered.size() + 1, track.score(), track.masks(), track.named())));
         return numbered;
     }
 

@@ -9,7 +9,6 @@ import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.models.mask2former.ClipPrediction;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.models.mask2former.Resampler;
-import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.step.FrameStep;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
@@ -25,10 +24,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Token masks of each frame by a trained model, which sees the frame together with the one before. A token is a pixel of the
+ * Token masks of each frame by a trained Mask2Former, which sees the frame together with the one before. A token is a pixel of the
  * model's input.
  */
 public final class PredictStep implements FrameStep<PredictStep.Clip> {
+    /** Its {@link #place()}. */
+    static final int PLACE = 2;
+
     private static final int VERSION = 5;
     /** Frames of a clip, as in training. */
     private static final int FRAMES = 2;
@@ -36,7 +38,7 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
     private final int frames;
     private final int batch;
     private final FrameSource source;
-    private final SharedModel model;
+    private final ClipModel model;
     private final Resampler scaler;
     private final ObjectFilter filter;
 
@@ -52,7 +54,7 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
     public record Clip(int frame, ClipFrames pictures) {}
 
     /** @param source closed with this */
-    public PredictStep(VideoInfo video, PredictionConfig config, FrameSource source, SharedModel model) {
+    PredictStep(VideoInfo video, PredictionConfig config, FrameSource source, ClipModel model) {
         this.source = source;
         this.model = model;
         frames = Math.min(FRAMES, video.frames());
@@ -113,7 +115,7 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
                         scaler.process(source.read(index).pixels())));
     }
 
-    List<CoarseMasks> predict(List<Clip> clips) {
+    private List<CoarseMasks> predict(List<Clip> clips) {
         List<ClipPrediction> predictions =
                 model.predict(clips.stream().map(Clip::pictures).toList());
         List<CoarseMasks> masks = new ArrayList<>(clips.size());
@@ -157,7 +159,7 @@ public final class PredictStep implements FrameStep<PredictStep.Clip> {
 
     @Override
     public int place() {
-        return 2;
+        return PLACE;
     }
 
     @Override

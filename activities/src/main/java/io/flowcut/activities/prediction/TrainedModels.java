@@ -1,8 +1,6 @@
 package io.flowcut.activities.prediction;
 
 import io.flowcut.activities.foreground.ObjectnessNetwork;
-import io.flowcut.activities.models.mask2former.ClipFrames;
-import io.flowcut.activities.models.mask2former.ClipPrediction;
 import io.flowcut.activities.models.mask2former.ModelDescription;
 import io.flowcut.activities.models.mask2former.VideoMaskModel;
 import io.flowcut.activities.models.runtime.Engines;
@@ -13,11 +11,11 @@ import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -27,14 +25,11 @@ import java.util.function.BiFunction;
 
 /** Finds the models that {@code flowcut train} wrote, in folders, the model cache and S3, for the runtime to run. Thread-safe. */
 public final class TrainedModels {
-    /** What a model consists of, as {@code TrainingSession.exportModel} writes it. */
-    private static final List<String> FILES = List.of(ModelDescription.FILE, ModelDescription.WEIGHTS);
-
     private final ModelRuntime runtime;
     private final BiFunction<Path, Placement, VideoMaskModel> loader;
     private final ObjectnessNetwork objectness;
     private final Storage storage;
-    private final Map<String, SharedModel> loaded = new HashMap<>();
+    private final Map<String, Loaded> loaded = new HashMap<>();
 
     /**
      * @param runtime unloads the models when it is closed
@@ -52,61 +47,88 @@ public final class TrainedModels {
     }
 
     /**
+     * What is known of a model without loading it.
+     *
+     * @param digest SHA-256 over its files
+     * @param seesSingleFrames whether it is a model on DINOv2, and no Mask2Former
+     * @param classes the names of its classes; none where it does not name what it finds
+     */
+    public record Summary(String digest, boolean seesSingleFrames, List<String> classes) {}
+
+    private record Loaded(Summary summary, InstanceModel model) {}
+
+    /**
      * A model, loaded when it is first asked for.
      *
      * @param name as {@code prediction.model} says
      * @throws FlowCutException of type MissingModel when there is none, or it cannot be loaded
      */
-    public synchronized SharedModel open(String name) {
-        SharedModel known = loaded.get(name);
-        if (known != null) {
-            return known;
-        }
+    public synchronized InstanceModel open(String name) {
+        return loaded.computeIfAbsent(name, this::load).model();
+    }
+
+    private Loaded load(String name) {
         try (WorkFolder work = new WorkFolder()) {
             // The weights are in memory afterwards.
             Path folder = folder(name, work.path());
-            String digest = digest(name, folder);
+            Summary summary = summary(name, folder);
+            if (summary.seesSingleFrames()) {
+                ModelDescription description = ModelDescription.read(folder);
+                return new Loaded(
+                        summary,
+                        new FrameModel(
+                                summary.digest(),
+                                description.network().height(),
+                                description.network().width(),
+                                description.classes(),
+                                runtime.network(name, folder.resolve(ModelDescription.GRAPH))));
+            }
             Network<VideoMaskModel> network =
                     runtime.network(name, Engines.PYTORCH, placement -> loader.apply(folder, placement));
-            SharedModel model = network.inspect(one -> new SharedModel(
-                    digest,
-                    one.height(),
-                    one.width(),
-                    one.needsDescriptors() ? Optional.of(objectness) : Optional.empty(),
-                    network));
-            loaded.put(name, model);
-            return model;
+            return new Loaded(
+                    summary,
+                    network.inspect(one -> new ClipModel(
+                            summary.digest(),
+                            one.height(),
+                            one.width(),
+                            one.needsDescriptors() ? Optional.of(objectness) : Optional.empty(),
+                            network)));
         }
     }
 
     /**
-     * The digest of a model, which need not be loaded for that.
+     * What is known of a model, which need not be loaded for that.
      *
      * @throws FlowCutException of type MissingModel when there is none
      */
-    public synchronized String digest(String name) {
-        SharedModel known = loaded.get(name);
+    public synchronized Summary summary(String name) {
+        Loaded known = loaded.get(name);
         if (known != null) {
-            return known.digest();
+            return known.summary();
         }
         try (WorkFolder work = new WorkFolder()) {
-            return digest(name, folder(name, work.path()));
+            return summary(name, folder(name, work.path()));
         }
     }
 
     /**
      * Looks whether a model is there, without loading it.
      *
+     * @return the engine that runs it
      * @throws FlowCutException of type MissingModel when it is not
      */
-    public void check(String name) {
-        place(name).path().ifPresent(folder -> requireFiles(name, folder));
+    public String check(String name) {
+        return files(name, place(name)).contains(ModelDescription.GRAPH) ? Engines.ONNX_RUNTIME : Engines.PYTORCH;
     }
 
     /** The folder with the files of a model; what has none is copied into the given one. */
     private Path folder(String name, Path work) {
         Location place = place(name);
-        return place.path().orElseGet(() -> copy(place, work));
+        if (place.path().isEmpty()) {
+            files(name, place)
+                    .forEach(file -> storage.files().copy(place.resolve(file), Location.of(work.resolve(file))));
+        }
+        return place.path().orElse(work);
     }
 
     private Location place(String name) {
@@ -119,59 +141,35 @@ public final class TrainedModels {
         }
     }
 
-    private Path copy(Location place, Path folder) {
-        for (String file : FILES) {
-            Location from = place.resolve(file);
-            if (storage.files().stat(from).isEmpty()) {
-                throw missing(place.toString(), "no " + file + " there; expected a model that flowcut train wrote");
-            }
-            storage.files().copy(from, Location.of(folder.resolve(file)));
-        }
-        return folder;
-    }
-
-    private static void requireFiles(String name, Path folder) {
-        for (String file : FILES) {
-            if (!Files.isRegularFile(folder.resolve(file))) {
-                throw missing(name, "no " + file + " in " + folder + "; expected a model that flowcut train wrote");
+    /** The files that inference needs, which are there. */
+    private List<String> files(String name, Location place) {
+        boolean graph =
+                storage.files().stat(place.resolve(ModelDescription.GRAPH)).isPresent();
+        List<String> files = List.of(ModelDescription.FILE, graph ? ModelDescription.GRAPH : ModelDescription.WEIGHTS);
+        for (String file : files) {
+            if (storage.files().stat(place.resolve(file)).isEmpty()) {
+                throw missing(name, "no " + file + " in " + place + "; expected a model that flowcut train wrote");
             }
         }
+        return files;
     }
 
-    private static String digest(String name, Path folder) {
-        requireFiles(name, folder);
+    private Summary summary(String name, Path folder) {
+        List<String> files = files(name, Location.of(folder));
         Sha256 digest = new Sha256();
-        for (String file : FILES) {
+        for (String file : files) {
             try {
                 digest.bytes(Sha256.of(folder.resolve(file)).getBytes(StandardCharsets.US_ASCII));
             } catch (IOException e) {
                 throw missing(name, folder.resolve(file) + " cannot be read: " + e.getMessage());
             }
         }
-        return digest.hex();
+        boolean graph = files.contains(ModelDescription.GRAPH);
+        List<String> classes = graph ? ModelDescription.read(folder).classes() : List.of();
+        return new Summary(digest.hex(), graph, classes.equals(List.of(ClassNames.NONE)) ? List.of() : classes);
     }
 
     private static FlowCutException missing(String name, String cause) {
         return new FlowCutException(ErrorType.MISSING_MODEL, "prediction.model: " + name + ": " + cause);
-    }
-
-    /**
-     * A model that several threads use.
-     *
-     * @param digest SHA-256 over its files
-     * @param height of its input in pixels
-     * @param width of its input in pixels
-     * @param objectness gives the patch descriptors that its clips need; empty when they need none
-     */
-    public record SharedModel(
-            String digest,
-            int height,
-            int width,
-            Optional<ObjectnessNetwork> objectness,
-            Network<VideoMaskModel> network) {
-        /** Predicts clips of one length; threads wait for one another. */
-        public List<ClipPrediction> predict(List<ClipFrames> clips) {
-            return network.run(clips.size() + " clips", model -> model.predict(clips));
-        }
     }
 }

@@ -110,6 +110,13 @@ public final class Scratch implements RecordStore {
         return content;
     }
 
+    /** All bytes of a small file. */
+    public Optional<byte[]> read(String key) {
+        Optional<byte[]> content = disk.read(Location.of(file(key)));
+        has(key);
+        return content;
+    }
+
     private static void use(Path file) throws IOException {
         Instant now = Instant.now();
         if (Files.getLastModifiedTime(file).toInstant().isBefore(now.minus(NOTED))) {

@@ -12,7 +12,6 @@ import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
-import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
@@ -123,10 +122,8 @@ class PredictionTest {
 
     private PredictStep step(TrainedModels models, int batch) {
         return new PredictStep(
-                video,
-                new PredictionConfig(config.model(), batch, 0.3),
-                VideoIndex.open(video, storage),
-                models.open(config.model()));
+                video, new PredictionConfig(config.model(), batch, 0.3), VideoIndex.open(video, storage), (ClipModel)
+                        models.open(config.model()));
     }
 
     @Test
@@ -136,7 +133,7 @@ class PredictionTest {
         Files.copy(folder.resolve("model/model.safetensors"), named.resolve("model.safetensors"));
         try (ModelRuntime runtime = runtime()) {
             TrainedModels models = models(runtime);
-            SharedModel byName = models.open("mine");
+            InstanceModel byName = models.open("mine");
             assertThat(models.open("mine")).isSameAs(byName);
             assertThat(models.open(config.model()).digest()).isEqualTo(byName.digest());
             assertThat(models.open(folder.resolve("model").toUri().toString()).digest())

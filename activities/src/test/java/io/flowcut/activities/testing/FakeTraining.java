@@ -61,6 +61,11 @@ public final class FakeTraining implements TrainingBackend {
             }
 
             @Override
+            public String digest() {
+                return dataset;
+            }
+
+            @Override
             public TrainingClip clip(long position) {
                 byte[] rgb = new byte[3 * height * width];
                 rgb[0] = (byte) (position * 31 + config.loop().seed());

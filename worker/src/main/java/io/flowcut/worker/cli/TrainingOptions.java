@@ -17,8 +17,8 @@ public final class TrainingOptions {
             names = "--preset",
             paramLabel = "PRESET",
             description =
-                    "Size of the model: ${COMPLETION-CANDIDATES} (docs/training.md). Other settings override the preset.")
-    Preset.Training preset = Preset.Training.TINY;
+                    "Kind and size of the model: ${COMPLETION-CANDIDATES} (docs/training.md). Other settings override the preset.")
+    Preset.Training preset = Preset.Training.DINOV2;
 
     @Option(
             names = "--rounds",

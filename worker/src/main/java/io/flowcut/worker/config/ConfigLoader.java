@@ -92,7 +92,7 @@ public final class ConfigLoader {
             ConfigKey key = schema.require(assignment.substring(0, equals).trim(), "--set");
             given.put(key.key(), key.parse(assignment.substring(equals + 1)));
         }
-        return schema.build(given);
+        return schema.build(Preset.Training.forBackbone(given));
     }
 
     /**
@@ -118,7 +118,7 @@ public final class ConfigLoader {
                                         .collect(Collectors.joining(".*, ", "", ".*")));
             }
         }
-        return schema.build(given);
+        return schema.build(Preset.Training.forBackbone(given));
     }
 
     /**
@@ -130,7 +130,7 @@ public final class ConfigLoader {
         Map<String, Object> given = new LinkedHashMap<>();
         readEnvironment(given);
         flatten("settings", "", Json.COMPACT.valueToTree(settings), given);
-        return schema.build(given);
+        return schema.build(Preset.Training.forBackbone(given));
     }
 
     private void readFile(Path file, Map<String, Object> given) {

@@ -1,5 +1,6 @@
 package io.flowcut.worker.config;
 
+import io.flowcut.workflows.config.NetworkConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -29,15 +30,49 @@ public enum Preset {
 
     /** Settings of a training that belong together; the same wins over them. */
     public enum Training {
-        /** A small model that trains on a CPU: the defaults. */
+        /** A head on the DINOv2 that ships with FlowCut: the defaults. */
+        DINOV2,
+        /** A small convolutional model that sees optical flow as well. */
         TINY,
         /** The paper's model: ResNet-50, 100 queries, 9 layers, deformable attention; for a GPU. */
         R50;
 
+        private static final String BACKBONE = "network.backbone";
+
+        /** Given settings on top of what suits their backbone: a convolutional one needs those of {@link #TINY}. */
+        static Map<String, Object> forBackbone(Map<String, Object> given) {
+            boolean dinov2 = given.getOrDefault(BACKBONE, NetworkConfig.DINOV2).equals(NetworkConfig.DINOV2);
+            Map<String, Object> settings = (dinov2 ? DINOV2 : TINY).settings();
+            settings.putAll(given);
+            return settings;
+        }
+
         public Map<String, Object> settings() {
             Map<String, Object> settings = new LinkedHashMap<>();
+            if (this != DINOV2) {
+                settings.put(BACKBONE, "tiny");
+                settings.put("network.height", 96);
+                settings.put("network.width", 160);
+                settings.put("network.channels", 64);
+                settings.put("network.heads", 4);
+                settings.put("network.queries", 12);
+                settings.put("network.layers", 3);
+                settings.put("network.feedForward", 128);
+                settings.put("network.encoderLayers", 2);
+                settings.put("network.motion", true);
+                settings.put("network.look", true);
+                settings.put("network.fineMasks", true);
+                settings.put("training.steps", 1800);
+                settings.put("training.batch", 4);
+                settings.put("training.learningRate", 1e-3);
+                settings.put("training.clipFrames", 2);
+                settings.put("augmentation.scaleMin", 1.0);
+                settings.put("augmentation.scaleMax", 1.2);
+                settings.put("augmentation.copyPaste", 0.0);
+                settings.put("augmentation.colour", 0.1);
+            }
             if (this == R50) {
-                settings.put("network.backbone", "resnet50");
+                settings.put(BACKBONE, "resnet50");
                 settings.put("network.height", 384);
                 settings.put("network.width", 640);
                 settings.put("network.channels", 256);

@@ -161,8 +161,8 @@ public class StandardPipeline implements Pipeline {
             log.info(runtime.describe(run.outline().model(), ModelCard.Kind.OUTLINE));
         }
         if (run.prediction().named()) {
-            trained.check(run.prediction().model());
-            log.info("prediction: {} on {}", run.prediction().model(), runtime.describe(Engines.PYTORCH));
+            String engine = trained.check(run.prediction().model());
+            log.info("prediction: {} on {}", run.prediction().model(), runtime.describe(engine));
         }
     }
 

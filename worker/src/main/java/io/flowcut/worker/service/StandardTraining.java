@@ -7,8 +7,10 @@ import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Devices;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.solo.FrozenBackbone;
+import io.flowcut.activities.models.solo.TokenEncoder;
+import io.flowcut.activities.prediction.InstanceModel;
 import io.flowcut.activities.prediction.TrainedModels;
-import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.ClipSource;
@@ -21,6 +23,9 @@ import io.flowcut.activities.training.rounds.SegmentValidation;
 import io.flowcut.activities.training.rounds.ValidationSamples;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.training.session.DjlTrainingSession;
+import io.flowcut.activities.training.session.Learner;
+import io.flowcut.activities.training.session.Mask2FormerLearner;
+import io.flowcut.activities.training.session.SoloLearner;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.worker.config.ModelsConfig;
 import io.flowcut.workflows.ArtifactRef;
@@ -65,14 +70,40 @@ final class StandardTraining implements TrainingBackend {
 
     @Override
     public TrainingSession session(TrainingConfig config, ClipSource clips) {
-        return DjlTrainingSession.open(engines, config, clips, device(config), backbone(config));
+        ComputeDevice device = device(config);
+        Learner learner = config.network().onDinov2()
+                ? new SoloLearner(
+                        config,
+                        clips,
+                        new TokenEncoder(
+                                config.network(),
+                                frozenBackbone(config.network().weights()),
+                                runtime(config)),
+                        storage.scratch())
+                : new Mask2FormerLearner(config, clips, backbone(config));
+        return DjlTrainingSession.open(engines, config.loop(), learner, device);
+    }
+
+    /** @param weights empty, a name in the model cache, a model folder, or the hub's name of a model that was added */
+    private FrozenBackbone frozenBackbone(String weights) {
+        if (weights.isEmpty()) {
+            return FrozenBackbone.shipped();
+        }
+        boolean onHub = weights.matches("[\\w-]+/[\\w.-]+") && !Files.exists(Path.of(weights));
+        return FrozenBackbone.of(
+                models.open().find(onHub ? weights.substring(weights.indexOf('/') + 1) : weights),
+                () -> engines.load(Engines.PYTORCH).newBaseManager(ComputeDevice.CPU.djl()));
+    }
+
+    private ModelRuntime runtime(TrainingConfig config) {
+        return new ModelRuntime(models.open(), DEVICE_KEY, config.loop().device(), models.threads());
     }
 
     private ComputeDevice device(TrainingConfig config) {
         return new Devices(DEVICE_KEY, config.loop().device(), engines).of(Engines.PYTORCH);
     }
 
-    /** Weights that the backbone starts from. */
+    /** Weights that a convolutional backbone starts from. */
     private Optional<Path> backbone(TrainingConfig config) {
         String name = config.network().weights();
         if (name.isEmpty()) {
@@ -126,9 +157,8 @@ final class StandardTraining implements TrainingBackend {
         });
     }
 
-    private <T> T withModel(Path folder, TrainingConfig config, Function<SharedModel, T> work) {
-        try (ModelRuntime runtime =
-                new ModelRuntime(models.open(), DEVICE_KEY, config.loop().device(), models.threads())) {
+    private <T> T withModel(Path folder, TrainingConfig config, Function<InstanceModel, T> work) {
+        try (ModelRuntime runtime = runtime(config)) {
             TrainedModels loaded = new TrainedModels(runtime, DjlVideoMaskModel::load, objectness, storage);
             return work.apply(loaded.open(folder.toString()));
         }

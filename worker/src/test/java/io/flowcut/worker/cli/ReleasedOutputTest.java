@@ -106,5 +106,17 @@ class ReleasedOutputTest extends CommandTest {
         succeed("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
         assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);
         succeed("predict", path("clip.mp4"), "--model", path("trained/model"), "--out", path("again"));
+        succeed(
+                "train",
+                "--preset",
+                "tiny",
+                "--data",
+                path("dataset"),
+                "--out",
+                path("tiny"),
+                "--set",
+                "training.steps=1");
+        assertThat(json("tiny/model/model.json").get("network"))
+                .isEqualTo(json("model/model.json").get("network"));
     }
 }

@@ -3,8 +3,12 @@ package io.flowcut.worker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.training.input.Configs;
+import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.NcutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -25,6 +29,23 @@ class ConfigLoaderTest {
 
     @TempDir
     Path folder;
+
+    @Test
+    void aConvolutionalBackboneBringsTheDefaultsThatEarlierReleasesHad() {
+        ConfigLoader loader = new ConfigLoader(new ConfigSchema(), Map.of());
+        TrainingConfig given = loader.load(Optional.empty(), List.of("network.backbone=tiny", "training.steps=7"))
+                .training();
+        assertThat(given.network()).isEqualTo(Configs.TINY);
+        assertThat(given.loop())
+                .isEqualTo(new TrainingLoopConfig(
+                        7, 4, 1, 1e-3, 1, 0.05, 30, "cosine", 1, "auto", "auto", 0, 2, 100, 0, 0, 5, 1024));
+        assertThat(given.augmentation()).isEqualTo(new AugmentationConfig(0.5, 1, 1.2, 0, 0.1));
+        assertThat(loader.load(Preset.Training.TINY.settings(), Optional.empty(), List.of("training.steps=7"))
+                        .training())
+                .isEqualTo(given);
+        assertThat(loader.load(Optional.empty(), List.of()).training().network().onDinov2())
+                .isTrue();
+    }
 
     @Test
     void nothingGivenIsTheDefault() {

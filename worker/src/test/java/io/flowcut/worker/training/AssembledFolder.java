@@ -12,12 +12,17 @@ final class AssembledFolder {
 
     static Path write(Path folder) throws IOException {
         Files.createDirectories(folder);
+        Files.writeString(folder.resolve("val.json"), "{}");
+        return describe(folder);
+    }
+
+    /** Adds what a dataset says of itself to its segments. */
+    static Path describe(Path folder) throws IOException {
         Files.writeString(
                 folder.resolve("dataset.json"),
                 "{\"name\":\"clips\",\"digest\":\"" + DIGEST
                         + "\",\"schema\":[{\"type\":\"long\",\"name\":\"width\",\"required\":true}]}");
         Files.writeString(folder.resolve("statistics.json"), "{\"train\":{\"segments\":7},\"val\":{\"segments\":3}}");
-        Files.writeString(folder.resolve("val.json"), "{}");
         return folder;
     }
 }

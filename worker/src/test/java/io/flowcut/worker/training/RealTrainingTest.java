@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.worker.FlowCut;
-import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.worker.training.TrainingProgram.Run;
 import java.awt.image.BufferedImage;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,15 +30,9 @@ class RealTrainingTest {
     Path folder;
 
     private static Run run(List<String> arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exitCode = new FlowCut(
-                        new Terminal(new PrintWriter(out), new PrintWriter(err), false),
-                        Map.of(),
-                        new StandardPipeline(Map.of()))
-                .run(arguments.toArray(String[]::new));
-        assertThat(exitCode).as(err.toString()).isZero();
-        return new Run(exitCode, out.toString(), err.toString());
+        Run run = TrainingProgram.run(Map.of(), new StandardPipeline(Map.of()), arguments);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run;
     }
 
     private List<String> train(String out) {
@@ -87,7 +78,7 @@ class RealTrainingTest {
         Path log = folder.resolve("killed.log");
         new Kills(folder.resolve("killed"), log)
                 .run(KILLS, 200, () -> TrainingProgram.begin(FlowCut.class, log, Map.of(), train("killed")));
-        Path weights = Path.of("model", "model.safetensors");
+        Path weights = Path.of("model", "model.onnx");
         assertThat(folder.resolve("killed").resolve(weights))
                 .hasSameBinaryContentAs(folder.resolve("plain").resolve(weights));
 

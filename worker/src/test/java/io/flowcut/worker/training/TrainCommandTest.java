@@ -144,7 +144,7 @@ class TrainCommandTest {
         assertThat(champion.get("version").asText()).isEqualTo("1");
         assertThat(champion.get("run").asText()).isEqualTo(parent.get("id").asText());
         assertThat(champion.get("inputs").asText()).contains("uint8");
-        assertThat(champion.get("outputs").toString()).isEqualTo("[\"scores\",\"maskLogits\"]");
+        assertThat(champion.get("outputs").toString()).isEqualTo("[\"scores\",\"masks\",\"classes\"]");
         assertThat(champion.get("example")).hasSize(4);
         assertThat(result.get("mlflow").asText())
                 .endsWith("/runs/" + parent.get("id").asText() + "?workflowType=machine_learning");

@@ -36,13 +36,15 @@ final class TrainingProgram {
     record Run(int exitCode, String out, String err) {}
 
     static Run run(Map<String, String> environment, FakeTraining training, String... arguments) {
+        return run(environment, pipeline(environment, training), List.of(arguments));
+    }
+
+    static Run run(Map<String, String> environment, StandardPipeline pipeline, List<String> arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = new FlowCut(
-                        new Terminal(new PrintWriter(out), new PrintWriter(err), false),
-                        environment,
-                        pipeline(environment, training))
-                .run(arguments);
+                        new Terminal(new PrintWriter(out), new PrintWriter(err), false), environment, pipeline)
+                .run(arguments.toArray(String[]::new));
         return new Run(exitCode, out.toString(), err.toString());
     }
 

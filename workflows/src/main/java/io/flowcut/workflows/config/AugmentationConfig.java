@@ -3,8 +3,7 @@ package io.flowcut.workflows.config;
 import io.flowcut.workflows.config.Settings.Section;
 
 /**
- * Changes to training clips, the same for all frames of a clip. The defaults are the preset tiny: small changes, because a
- * training of minutes sees each clip only a few times.
+ * Changes to training clips, the same for all frames of a clip. The defaults are the preset dinov2.
  *
  * @param flip probability that a clip is mirrored
  * @param scaleMin smallest factor that a clip is resized by
@@ -14,5 +13,5 @@ import io.flowcut.workflows.config.Settings.Section;
  */
 @Section("augmentation")
 public record AugmentationConfig(double flip, double scaleMin, double scaleMax, double copyPaste, double colour) {
-    public static final AugmentationConfig DEFAULT = new AugmentationConfig(0.5, 1, 1.2, 0, 0.1);
+    public static final AugmentationConfig DEFAULT = new AugmentationConfig(0.5, 0.8, 1.25, 0.3, 0.15);
 }

@@ -4,9 +4,10 @@ import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 
 /**
- * The video mask model: what its weights and sizes are. The defaults are the preset tiny, which trains on a CPU.
+ * The video mask model: what its weights and sizes are. The defaults are the preset dinov2, which trains on a CPU. The
+ * parameters from heads on are those of the convolutional backbones, except for queries.
  *
- * @param channels channels of the pixel decoder, the queries and the masks; a multiple of heads
+ * @param channels channels of the head, or of the pixel decoder, the queries and the masks; a multiple of heads
  * @param heads heads of each attention
  * @param layers layers of the transformer decoder
  * @param feedForward width of the layers between two attentions
@@ -19,13 +20,16 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("network")
 public record NetworkConfig(
         @Setting(
-                value = "convolutional backbone; tiny = a residual network of 4 stages with one block each",
-                oneOf = {"tiny", "resnet18", "resnet50"})
+                value =
+                        "backbone of the model: a frozen DINOv2, or a convolutional network that is trained as well; tiny = a"
+                                + " residual network of 4 stages with one block each",
+                oneOf = {"dinov2", "tiny", "resnet18", "resnet50"})
         String backbone,
 
         @Setting(
-                value = "weights that the backbone starts from: a name in the model cache, or a model folder; empty ="
-                        + " random",
+                value =
+                        "weights of the backbone: a name in the model cache or on the hub, or a model folder; empty = the"
+                                + " DINOv2 that ships with FlowCut, or random weights for a convolutional backbone",
                 pattern = "|[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
         String weights,
 
@@ -39,7 +43,7 @@ public record NetworkConfig(
         int heads,
 
         @Setting(
-                value = "object queries: the maximum number of instances that the network can find in a clip",
+                value = "the maximum number of instances that the network can find in a frame or clip",
                 min = 1,
                 max = 1000)
         int queries,
@@ -51,6 +55,13 @@ public record NetworkConfig(
         boolean motion,
         boolean look,
         boolean fineMasks) {
+    public static final String DINOV2 = "dinov2";
+
     public static final NetworkConfig DEFAULT =
-            new NetworkConfig("tiny", "", 96, 160, 64, 4, 12, 3, 128, false, 2, true, true, true);
+            new NetworkConfig(DINOV2, "", 256, 448, 128, 0, 16, 0, 0, false, 0, false, false, false);
+
+    /** Whether it is a head on DINOv2, which sees single frames. Otherwise it is a Mask2Former, which sees clips. */
+    public boolean onDinov2() {
+        return backbone.equals(DINOV2);
+    }
 }

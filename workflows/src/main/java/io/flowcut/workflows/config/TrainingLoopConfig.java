@@ -4,7 +4,7 @@ import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 
 /**
- * Optimization: how long, how fast and on what a model is trained. The defaults are the preset tiny.
+ * Optimization: how long, how fast and on what a model is trained. The defaults are the preset dinov2.
  *
  * @param backboneRate factor of the learning rate in the backbone
  * @param weightDecay decoupled weight decay of AdamW
@@ -72,5 +72,5 @@ public record TrainingLoopConfig(
         int logSteps,
         int lossPoints) {
     public static final TrainingLoopConfig DEFAULT = new TrainingLoopConfig(
-            1800, 4, 1, 1e-3, 1, 0.05, 30, "cosine", 1, "auto", "auto", 0, 2, 100, 0, 0, 5, 1024);
+            3000, 8, 1, 2e-3, 1, 0.05, 30, "cosine", 1, "auto", "auto", 0, 1, 100, 0, 0, 5, 1024);
 }

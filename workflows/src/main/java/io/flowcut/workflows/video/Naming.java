@@ -7,7 +7,7 @@ import io.flowcut.workflows.ArtifactRef;
  *
  * @param model name of the network that embedded them
  * @param classes the definitions of the classes, in the order of their numbers
- * @param embeddings JSON lines: the embedding of each track, in the order of the tracks
+ * @param embeddings JSON lines: the embedding of each track, in the order of the tracks; none where a trained model named them
  * @param sources list of what the names were made from, which is to be kept with them
  * @param leftOut tracks that were none of the classes, and are not in the labels
  */

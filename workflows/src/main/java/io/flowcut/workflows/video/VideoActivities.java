@@ -1,10 +1,12 @@
 package io.flowcut.workflows.video;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.temporal.activity.ActivityInterface;
 import io.temporal.activity.ActivityMethod;
 import java.util.List;
+import java.util.Optional;
 
 /** The steps of a video that need no accelerator. */
 @ActivityInterface
@@ -36,6 +38,7 @@ public interface VideoActivities {
      * @param tracks tracks of the video with their masks: the input of the dataset step
      * @param segments two-frame or longer segments for training
      * @param maskCount masks over all frames
+     * @param naming present where a trained model gave the tracks classes
      */
     record MatchingResult(
             ArtifactRef chunks,
@@ -44,7 +47,30 @@ public interface VideoActivities {
             int maskCount,
             int trackCount,
             int segmentCount,
-            StepStats stats) {}
+            StepStats stats,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming) {
+        public MatchingResult {
+            // In histories of earlier programs it is missing.
+            naming = naming == null ? Optional.empty() : naming;
+        }
+
+        /** Tracks without classes. */
+        public MatchingResult(
+                ArtifactRef chunks,
+                ArtifactRef tracks,
+                ArtifactRef segments,
+                int maskCount,
+                int trackCount,
+                int segmentCount,
+                StepStats stats) {
+            this(chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, Optional.empty());
+        }
+
+        public MatchingResult with(Naming named) {
+            return new MatchingResult(
+                    chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, Optional.of(named));
+        }
+    }
 
     /** Reads the whole video once: counts, sizes, digest. Fails with BadInput when there is nothing to label. */
     @ActivityMethod

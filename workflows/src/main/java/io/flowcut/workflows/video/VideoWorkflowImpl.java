@@ -162,7 +162,8 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                 matching.trackCount(),
                 matching.segmentCount(),
                 stats,
-                state.shots());
+                state.shots(),
+                matching.naming());
         return config.classes().enabled() ? name(matched, config, stubs) : matched;
     }
 

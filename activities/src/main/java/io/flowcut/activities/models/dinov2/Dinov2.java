@@ -9,12 +9,18 @@ import ai.djl.nn.convolutional.Conv2d;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Attention;
 import io.flowcut.activities.models.layers.CubicCurve;
+import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Layer.Start;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
+import io.flowcut.activities.models.layers.OnnxGraph;
+import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -108,6 +114,32 @@ final class Dinov2 extends Layer {
             return x.add(narrowing.apply(pass, activated(wide)).mul(pass.exact(scale)));
         }
 
+        /** The same for tokens (B, N, C). */
+        Value export(Value tokens, int width) {
+            OnnxGraph graph = tokens.graph();
+            Value normal = before.export(tokens);
+            Value q = queries.export(normal).reshape(0, 0, heads, -1).transpose(0, 2, 1, 3);
+            Value k = keys.export(normal).reshape(0, 0, heads, -1).transpose(0, 2, 3, 1);
+            Value v = values.export(normal).reshape(0, 0, heads, -1).transpose(0, 2, 1, 3);
+            Value mixture = q.div(graph.constant(Math.sqrt((double) width / heads)))
+                    .matMul(k)
+                    .apply("Softmax")
+                    .matMul(v)
+                    .transpose(0, 2, 1, 3)
+                    .reshape(0, 0, -1);
+            Value x = tokens.add(mixed.export(mixture).mul(graph.constant(attentionScale)));
+            Value wide = widening.export(between.export(x));
+            return x.add(narrowing.export(activated(wide)).mul(graph.constant(scale)));
+        }
+
+        private Value activated(Value wide) {
+            if (!gated) {
+                return wide.apply("Gelu");
+            }
+            List<Value> halves = wide.apply("Split", 2, Map.of("axis", -1, "num_outputs", 2));
+            return halves.get(0).apply("Sigmoid").mul(halves.get(0)).mul(halves.get(1));
+        }
+
         private NDArray activated(NDArray wide) {
             if (!gated) {
                 return Activation.gelu(wide);
@@ -161,24 +193,51 @@ final class Dinov2 extends Layer {
                 .singletonOrThrow()
                 .reshape(batch, width, rows * columns)
                 .swapAxes(1, 2);
-        NDArray all = pass.exact(places);
+        NDArray leading = leadingTokens(pass);
+        return leading.broadcast(batch, leading.getShape().get(1), width)
+                .concat(seen.add(positions(pass, rows, columns)), 1);
+    }
+
+    /** (1, rows * columns, C): the position embeddings of a grid of patches. */
+    private NDArray positions(Pass pass, long rows, long columns) {
         CubicCurve curve = registers.isPresent() ? CubicCurve.SMOOTH : CubicCurve.PLAIN;
-        NDArray grid = curve.along(pass, rows, all.get(":, 1:").reshape(side, side * width))
+        NDArray grid = curve.along(pass, rows, pass.exact(places).get(":, 1:").reshape(side, side * width))
                 .reshape(rows, side, width)
                 .swapAxes(0, 1)
                 .reshape(side, rows * width);
-        NDArray there = curve.along(pass, columns, grid)
+        return curve.along(pass, columns, grid)
                 .reshape(columns, rows, width)
                 .swapAxes(0, 1)
                 .reshape(1, rows * columns, width);
-        NDArray whole = pass.exact(picture).add(all.get(":, 0:1")).broadcast(batch, 1, width);
-        NDArray tokens = seen.add(there);
-        return whole.concat(
-                registers
-                        .map(extra -> pass.exact(extra)
-                                .broadcast(batch, extra.getArray().getShape().get(1), width)
-                                .concat(tokens, 1))
-                        .orElse(tokens),
-                1);
+    }
+
+    /** (1, tokens, C): the class token and the registers. */
+    private NDArray leadingTokens(Pass pass) {
+        NDArray whole = pass.exact(picture).add(pass.exact(places).get(":, 0:1"));
+        return registers.map(extra -> whole.concat(pass.exact(extra), 1)).orElse(whole);
+    }
+
+    /**
+     * Adds the network to an ONNX graph, for images of so many patches.
+     *
+     * @param images (B, 3, H, W), normalised
+     * @return (B, patches, features)
+     */
+    Value export(Pass pass, Value images, int rows, int columns) {
+        OnnxGraph graph = images.graph();
+        Tensor leading = EngineArrays.tensor(leadingTokens(pass));
+        Value seen = images.apply(
+                        "Conv",
+                        Map.of("strides", new long[] {patch, patch}),
+                        graph.constant(patches),
+                        graph.constant(patchShift))
+                .reshape(0, width, -1)
+                .transpose(0, 2, 1)
+                .add(graph.constant(EngineArrays.tensor(positions(pass, rows, columns))));
+        Value x = graph.constant(leading).forEachOf(seen, 3).concat(1, seen);
+        for (Block block : blocks) {
+            x = block.export(x, width);
+        }
+        return last.export(x).split(1, leading.length(1), (long) rows * columns).get(1);
     }
 }

@@ -5,6 +5,7 @@ import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
@@ -57,6 +58,14 @@ public final class Dinov2Network implements TensorNetwork {
                 sideBySide.isPresent() && images.length(0) > 1
                         ? sideBySide.get().run(images, this::compute)
                         : compute(images));
+    }
+
+    /** Adds the network to an ONNX graph: normalised images (B, 3, H, W) of so many patches to (B, patches, features). */
+    public Value export(Value images, int rows, int columns) {
+        try (NDManager scope = manager.newSubManager()) {
+            return Pass.withoutGradients(
+                    () -> network.export(new Pass(scope, DataType.FLOAT32), images, rows, columns));
+        }
     }
 
     private Tensor compute(Tensor pictures) {

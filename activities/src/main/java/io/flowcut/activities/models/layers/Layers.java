@@ -8,7 +8,10 @@ import ai.djl.nn.convolutional.Conv2d;
 import ai.djl.nn.core.Linear;
 import ai.djl.nn.norm.LayerNorm;
 import io.flowcut.activities.models.layers.Layer.Start;
+import io.flowcut.activities.models.layers.OnnxGraph.Value;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The layers that the parts of the network are made of. */
 public final class Layers {
@@ -31,6 +34,11 @@ public final class Layers {
         public NDArray apply(Pass pass, NDArray input) {
             return Linear.linear(pass.compute(input), pass.weight(weight), pass.weight(bias))
                     .singletonOrThrow();
+        }
+
+        public Value export(Value input) {
+            OnnxGraph graph = input.graph();
+            return input.matMul(graph.constant(weight).transpose(1, 0)).add(graph.constant(bias));
         }
 
         /**
@@ -62,10 +70,27 @@ public final class Layers {
         private final Shape padding;
 
         public Convolution(int in, int out, int kernel, int stride, boolean bias) {
-            this.weight = weight("weight", Start.he((long) out * kernel * kernel), out, in, kernel, kernel);
+            this(in, out, kernel, stride, kernel / 2, bias, Start.he((long) out * kernel * kernel));
+        }
+
+        public Convolution(int in, int out, int kernel, int stride, int padding, boolean bias, Start weights) {
+            this.weight = weight("weight", weights, out, in, kernel, kernel);
             this.bias = bias ? Optional.of(weight("bias", Start.constant(0), out)) : Optional.empty();
             this.stride = new Shape(stride, stride);
-            this.padding = new Shape(kernel / 2, kernel / 2);
+            this.padding = new Shape(padding, padding);
+        }
+
+        public Value export(Value input) {
+            return input.apply(
+                    "Conv",
+                    Map.of(
+                            "strides",
+                            stride.getShape(),
+                            "pads",
+                            padding.addAll(padding).getShape()),
+                    Stream.concat(Stream.of(weight), bias.stream())
+                            .map(input.graph()::constant)
+                            .toArray(Value[]::new));
         }
 
         public NDArray apply(Pass pass, NDArray input) {
@@ -105,6 +130,12 @@ public final class Layers {
         public NDArray apply(Pass pass, NDArray input) {
             return LayerNorm.layerNorm(Pass.exact(input), shape, pass.exact(weight), pass.exact(bias), epsilon)
                     .singletonOrThrow();
+        }
+
+        public Value export(Value input) {
+            OnnxGraph graph = input.graph();
+            return input.apply(
+                    "LayerNormalization", Map.of("epsilon", epsilon), graph.constant(weight), graph.constant(bias));
         }
     }
 

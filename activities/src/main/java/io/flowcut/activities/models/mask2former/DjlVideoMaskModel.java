@@ -8,6 +8,7 @@ import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
 import io.flowcut.activities.models.runtime.Placement;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,11 @@ public final class DjlVideoMaskModel implements VideoMaskModel {
      */
     public static DjlVideoMaskModel load(Path folder, Placement placement) {
         ModelDescription description = ModelDescription.read(folder);
+        if (description.network().onDinov2()) {
+            throw new FlowCutException(
+                    ErrorType.MISSING_MODEL,
+                    folder + ": no " + ModelDescription.GRAPH + "; copy the whole folder that flowcut train wrote");
+        }
         VideoMaskNetwork network = new VideoMaskNetwork(description.network());
         NDManager manager = placement.newManager();
         try {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.mask2former;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -11,6 +12,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * What model.json says of an exported model.
@@ -18,17 +20,32 @@ import java.nio.file.Path;
  * @param clipFrames frames of a clip that it was trained with
  * @param input how frames become numbers, for readers; FlowCut knows
  * @param look digest of the checkpoint that its patch descriptors came from; empty for a network without them
+ * @param classes the names of the classes that it tells apart, in the order of its outputs; none for a Mask2Former
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ModelDescription(
-        int format, NetworkConfig network, int clipFrames, String input, String look, long step, int seed) {
+        int format,
+        NetworkConfig network,
+        int clipFrames,
+        String input,
+        String look,
+        long step,
+        int seed,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> classes) {
     /** Name of the description in a model folder. */
     public static final String FILE = "model.json";
 
     /** Name of the weights in a model folder. */
     public static final String WEIGHTS = "model.safetensors";
 
+    /** Name of the whole network in the folder of a model on DINOv2. */
+    public static final String GRAPH = "model.onnx";
+
     private static final int FORMAT = 3;
+
+    /** Of a model on DINOv2, so that earlier releases refuse it. */
+    private static final int GRAPH_FORMAT = 4;
+
     private static final String COLOURS = "RGB / 255, less 0.485 0.456 0.406, divided by 0.229 0.224 0.225";
     private static final String MOTION = "; then the flow to the next frame less the camera's, and its length";
     private static final String LOOK = "; beside them the hidden layer of FlowCut's objectness";
@@ -36,7 +53,16 @@ public record ModelDescription(
             .enable(SerializationFeature.INDENT_OUTPUT)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-    /** Describes a model of today's format. */
+    public ModelDescription {
+        classes = classes == null ? List.of() : List.copyOf(classes);
+    }
+
+    /** Describes a model on DINOv2. */
+    public static ModelDescription ofGraph(NetworkConfig network, List<String> classes, long step, int seed) {
+        return new ModelDescription(GRAPH_FORMAT, network, 1, "RGB bytes of any size", "", step, seed, classes);
+    }
+
+    /** Describes a Mask2Former. */
     public static ModelDescription of(NetworkConfig network, int clipFrames, long step, int seed) {
         return new ModelDescription(
                 FORMAT,
@@ -45,7 +71,8 @@ public record ModelDescription(
                 COLOURS + (network.motion() ? MOTION : "") + (network.look() ? LOOK : ""),
                 look(network),
                 step,
-                seed);
+                seed,
+                List.of());
     }
 
     /**
@@ -79,11 +106,11 @@ public record ModelDescription(
         }
         try {
             ModelDescription description = JSON.readValue(file.toFile(), ModelDescription.class);
-            if (description.format() != FORMAT) {
+            if (description.format() != FORMAT && description.format() != GRAPH_FORMAT) {
                 throw new FlowCutException(
                         ErrorType.MISSING_MODEL,
-                        file + ": format " + description.format() + " is not known; known: " + FORMAT
-                                + "; train the model again");
+                        file + ": format " + description.format() + " is not known; known: " + FORMAT + " and "
+                                + GRAPH_FORMAT + "; train the model again");
             }
             if (!look(description.network()).equals(description.look())) {
                 throw new FlowCutException(

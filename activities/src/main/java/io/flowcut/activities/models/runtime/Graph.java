@@ -5,6 +5,7 @@ import ai.djl.Model;
 import ai.djl.engine.EngineException;
 import ai.djl.inference.Predictor;
 import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.translate.NoBatchifyTranslator;
@@ -24,6 +25,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.PointerScope;
 
@@ -86,10 +89,29 @@ public final class Graph implements TensorNetwork {
 
     @Override
     public List<Tensor> run(List<Tensor> inputs) {
+        return run(manager -> {
+            NDList arrays = new NDList();
+            for (Tensor input : inputs) {
+                // DJL would copy into direct buffers, of which hundreds of MB pile up until the next garbage
+                // collection.
+                ByteBuffer values = new FloatPointer(input.values()).asByteBuffer();
+                arrays.add(manager.create(values, new Shape(input.shape()), DataType.FLOAT32));
+            }
+            return arrays;
+        });
+    }
+
+    /** The outputs of a graph whose only input is unsigned bytes. */
+    public List<Tensor> run(byte[] input, long... shape) {
+        return run(manager ->
+                new NDList(manager.create(new BytePointer(input).asByteBuffer(), new Shape(shape), DataType.UINT8)));
+    }
+
+    private List<Tensor> run(Function<NDManager, NDList> inputs) {
         NativeLibraries.load();
         // The scope frees the native copies of the inputs. A predictor is cheap, and is not thread-safe.
         try (PointerScope scope = new PointerScope();
-                Predictor<List<Tensor>, List<Tensor>> predictor = model.newPredictor(new Tensors())) {
+                Predictor<Function<NDManager, NDList>, List<Tensor>> predictor = model.newPredictor(new Tensors())) {
             return predictor.predict(inputs);
         } catch (TranslateException e) {
             throw new EngineException(e);
@@ -97,17 +119,10 @@ public final class Graph implements TensorNetwork {
     }
 
     /** Hands tensors over as they are. The first axis is the batch already, so nothing is stacked. */
-    private static final class Tensors implements NoBatchifyTranslator<List<Tensor>, List<Tensor>> {
+    private static final class Tensors implements NoBatchifyTranslator<Function<NDManager, NDList>, List<Tensor>> {
         @Override
-        public NDList processInput(TranslatorContext context, List<Tensor> inputs) {
-            NDList arrays = new NDList();
-            for (Tensor input : inputs) {
-                // DJL would copy into direct buffers, of which hundreds of MB pile up until the next garbage
-                // collection.
-                ByteBuffer values = new FloatPointer(input.values()).asByteBuffer();
-                arrays.add(context.getNDManager().create(values, new Shape(input.shape()), DataType.FLOAT32));
-            }
-            return arrays;
+        public NDList processInput(TranslatorContext context, Function<NDManager, NDList> inputs) {
+            return inputs.apply(context.getNDManager());
         }
 
         @Override

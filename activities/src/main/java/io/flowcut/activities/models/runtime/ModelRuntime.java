@@ -6,6 +6,7 @@ import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -101,10 +102,20 @@ public final class ModelRuntime implements AutoCloseable {
      * side by side, and the result does not depend on the number of cores.
      */
     public Network<Graph> network(ShippedModel model) {
+        return graph(model.card().name(), placement -> Graph.load(model, placement));
+    }
+
+    /** An ONNX file that runs like a shipped network. It is loaded at once, so the file may go. */
+    public Network<Graph> network(String name, Path file) {
+        Network<Graph> network = graph(name, placement -> Graph.load(file, placement));
+        return network.inspect(loaded -> network);
+    }
+
+    private Network<Graph> graph(String name, Function<Placement, Graph> loader) {
         return keep(new Network<>(
-                model.card().name(),
+                name,
                 () -> placement(Engines.ONNX_RUNTIME, 1),
-                placement -> Graph.load(model, placement),
+                loader,
                 device -> device.isGpu() ? inference : Runnable::run));
     }
 

@@ -8,6 +8,7 @@ import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.models.mask2former.Resampler;
 import io.flowcut.activities.models.mask2former.Resampler.AxisTaps;
 import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.training.input.ClipSource.ObjectLabel;
 import io.flowcut.activities.training.input.ClipSource.TrainingClip;
 import io.flowcut.workflows.config.AugmentationConfig;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class ClipCanvas {
     private byte[] descriptors = new byte[0];
 
     private final byte[] labels;
-    private int objects;
+    private final List<ObjectLabel> objects = new ArrayList<>();
 
     ClipCanvas(int frames, int height, int width) {
         this.frames = frames;
@@ -62,9 +63,10 @@ final class ClipCanvas {
         }
         placeDescriptors(pictures.allDescriptors(), placement);
         for (Segment.SegmentObject object : largestFirst(found, firstMask)) {
-            if (objects < MOST_OBJECTS) {
+            if (objects.size() < MOST_OBJECTS) {
                 byte[] mask = mask(object, firstMask, placement);
-                byte label = (byte) ++objects;
+                objects.add(new ObjectLabel(object.className(), object.isTrue()));
+                byte label = (byte) objects.size();
                 for (int i = 0; i < mask.length; i++) {
                     if (mask[i] < 0) {
                         labels[i] = label;
@@ -92,8 +94,8 @@ final class ClipCanvas {
     void paste(Pictures pictures, List<Segment.SegmentObject> found, int firstMask, ClipPlacement placement) {
         ClipCanvas other = new ClipCanvas(frames, height, width);
         other.place(pictures, found, firstMask, placement);
-        int base = objects;
-        if (base + other.objects > MOST_OBJECTS) {
+        int base = objects.size();
+        if (base + other.objects.size() > MOST_OBJECTS) {
             return;
         }
         for (int i = 0; i < labels.length; i++) {
@@ -107,7 +109,7 @@ final class ClipCanvas {
                 System.arraycopy(other.descriptors, from, descriptors, from, PatchDescriptors.CHANNELS);
             }
         }
-        objects += other.objects;
+        objects.addAll(other.objects);
     }
 
     /** The pixel in the middle of a cell, both counted through all frames. */
@@ -151,18 +153,21 @@ final class ClipCanvas {
             pixels[label & 0xff]++;
         }
         int[] instance = new int[MOST_OBJECTS + 1];
-        int count = 0;
-        for (int label = 1; label <= objects; label++) {
-            instance[label] = pixels[label] >= LEAST_PIXELS ? ++count : 0;
+        List<ObjectLabel> seen = new ArrayList<>();
+        for (int label = 1; label <= objects.size(); label++) {
+            if (pixels[label] >= LEAST_PIXELS) {
+                seen.add(objects.get(label - 1));
+                instance[label] = seen.size();
+            }
         }
-        byte[] masks = new byte[count * labels.length];
+        byte[] masks = new byte[seen.size() * labels.length];
         for (int i = 0; i < labels.length; i++) {
             int number = instance[labels[i] & 0xff];
             if (number > 0) {
                 masks[(number - 1) * labels.length + i] = 1;
             }
         }
-        return new TrainingClip(frames, height, width, new ClipFrames(rgb, descriptors), count, masks);
+        return new TrainingClip(frames, height, width, new ClipFrames(rgb, descriptors), seen, masks);
     }
 
     /**

@@ -1,7 +1,10 @@
 package io.flowcut.activities.training.input;
 
 import io.flowcut.activities.models.mask2former.ClipFrames;
+import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -14,6 +17,14 @@ public interface ClipSource extends AutoCloseable {
     /** Clips in an epoch, at least 1. */
     int size();
 
+    /** Tells apart sources that give other clips. */
+    String digest();
+
+    /** The names of the classes that objects may have, at least one. */
+    default List<String> classes() {
+        return List.of(ClassNames.NONE);
+    }
+
     /**
      * The clip at a position.
      *
@@ -25,29 +36,48 @@ public interface ClipSource extends AutoCloseable {
     @Override
     void close();
 
+    /** @param corrected whether a person checked or drew it, or it is ground truth */
+    record ObjectLabel(String className, boolean corrected) {}
+
     /**
      * One training example: neighbouring frames of a video at the network's size, and the masks of the objects in them.
      *
-     * @param instances number of objects K; 0 where augmentation left none in the picture
+     * @param labels of each of the K objects; none where augmentation left none in the image
      * @param masks (K, T, H, W): 1 where the object is seen, else 0; objects do not overlap, and each is seen in one frame at
      *     least
      */
-    record TrainingClip(int frames, int height, int width, ClipFrames pictures, int instances, byte[] masks) {
+    record TrainingClip(
+            int frames, int height, int width, ClipFrames pictures, List<ObjectLabel> labels, byte[] masks) {
         public TrainingClip {
             long pixels = (long) frames * height * width;
             if (frames < 1 || height < 1 || width < 1 || pictures.rgb().length != 3 * pixels) {
                 throw new IllegalArgumentException("not a clip of " + frames + " frames of " + width + "x" + height
                         + ": " + pictures.rgb().length + " bytes");
             }
-            if (instances < 0 || masks.length != instances * pixels) {
-                throw new IllegalArgumentException("not " + instances + " masks of " + frames + " frames of " + width
-                        + "x" + height + ": " + masks.length + " bytes");
+            if (masks.length != labels.size() * pixels) {
+                throw new IllegalArgumentException("not " + labels.size() + " masks of " + frames + " frames of "
+                        + width + "x" + height + ": " + masks.length + " bytes");
             }
+        }
+
+        /** A clip of so many pseudo-labelled objects without a class. */
+        public TrainingClip(int frames, int height, int width, ClipFrames pictures, int instances, byte[] masks) {
+            this(
+                    frames,
+                    height,
+                    width,
+                    pictures,
+                    Collections.nCopies(instances, new ObjectLabel(ClassNames.NONE, false)),
+                    masks);
+        }
+
+        public int instances() {
+            return labels.size();
         }
 
         /** Where the mask of an object in a frame begins in {@link #masks}; it takes H * W bytes. */
         public int maskOffset(int instance, int frame) {
-            Objects.checkIndex(instance, instances);
+            Objects.checkIndex(instance, instances());
             Objects.checkIndex(frame, frames);
             return (instance * frames + frame) * height * width;
         }

@@ -4,10 +4,12 @@ import io.flowcut.activities.foreground.ObjectnessNetwork;
 import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;
 import io.flowcut.activities.training.input.ClipCanvas.ColourChange;
-import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
+import io.flowcut.activities.training.input.ClipSource.TrainingClip;
+import io.flowcut.activities.training.input.Examples.Example;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -17,16 +19,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Clips of an assembled dataset's segments, augmented: mirrored, resized and cropped, with objects of another segment
+ * Clips of an assembled dataset's segments or single frames, augmented: mirrored, resized and cropped, with objects of another segment
  * pasted in (G. Ghiasi et al., "Simple Copy-Paste is a Strong Data Augmentation Method for Instance Segmentation", CVPR
  * 2021) and colours changed, everything alike in all frames of a clip. Not thread-safe.
  */
 public final class DatasetClips implements ClipSource {
+    /** To be raised when the same dataset and settings give other clips. */
+    private static final int VERSION = 1;
+
     private static final long ORDER = 1;
     private static final long AUGMENTATION = 2;
 
     private final AssembledDataset dataset;
-    private final DatasetSide segments;
+    private final Examples examples;
+    private final List<String> classes;
+    private final String digest;
     private final DatasetFrames frames;
     private final AugmentationConfig augmentation;
     private final long seed;
@@ -45,13 +52,21 @@ public final class DatasetClips implements ClipSource {
             ObjectnessNetwork objectness,
             long cacheBytes) {
         this.dataset = dataset;
-        segments = dataset.train();
+        DatasetSide train = dataset.train();
+        examples = config.network().onDinov2() ? new SingleFrames(train) : Examples.segments(train);
+        classes = train.classes();
         augmentation = config.augmentation();
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
         descriptors = config.network().look();
         height = config.network().height();
         width = config.network().width();
+        digest = StepKey.of("clips", VERSION)
+                .input(dataset.digest())
+                .input(clipFrames + " frames, seed " + seed)
+                .config(config.network())
+                .config(augmentation)
+                .hex();
         frames = new DatasetFrames(
                 storage,
                 descriptors ? Optional.of(objectness) : Optional.empty(),
@@ -79,7 +94,7 @@ public final class DatasetClips implements ClipSource {
         AssembledDataset dataset = AssembledDataset.open(uri, storage);
         try {
             DatasetClips clips = new DatasetClips(dataset, config, storage, objectness, cacheBytes);
-            int length = clips.segments.segment(0).segment().frames().size();
+            int length = clips.examples.get(0).frames().size();
             if (clips.clipFrames > length) {
                 throw Settings.invalid(
                         "training.clipFrames",
@@ -95,7 +110,17 @@ public final class DatasetClips implements ClipSource {
 
     @Override
     public int size() {
-        return segments.size();
+        return examples.size();
+    }
+
+    @Override
+    public String digest() {
+        return digest;
+    }
+
+    @Override
+    public List<String> classes() {
+        return classes;
     }
 
     @Override
@@ -104,12 +129,11 @@ public final class DatasetClips implements ClipSource {
     }
 
     private TrainingClip make(long position) {
-        LabelledSegment host = segments.segment(index(position));
+        Example host = examples.get(index(position));
         SeededRandom random = random(AUGMENTATION, position);
         ClipCanvas canvas = new ClipCanvas(clipFrames, height, width);
         int first = firstFrame(random, host);
-        canvas.place(
-                pictures(host, first), host.segment().objects(), first, ClipPlacement.random(random, augmentation));
+        canvas.place(pictures(host, first), host.objects(), first, ClipPlacement.random(random, augmentation));
         if (random.uniform() < augmentation.copyPaste()) {
             paste(canvas, random);
         }
@@ -129,7 +153,7 @@ public final class DatasetClips implements ClipSource {
         return order[(int) (position % size())];
     }
 
-    private static int[] order(SeededRandom random, int size) {
+    static int[] order(SeededRandom random, int size) {
         int[] order = new int[size];
         for (int i = 0; i < size; i++) {
             int at = random.integer(i + 1);
@@ -152,8 +176,8 @@ public final class DatasetClips implements ClipSource {
     }
 
     /** Of a segment that is longer than a clip, a random part. */
-    private int firstFrame(SeededRandom random, LabelledSegment segment) {
-        int length = segment.segment().frames().size();
+    private int firstFrame(SeededRandom random, Example segment) {
+        int length = segment.frames().size();
         int first = random.integer(Math.max(1, length - clipFrames + 1));
         if (length < clipFrames) {
             throw FlowCutException.badInput(
@@ -162,10 +186,10 @@ public final class DatasetClips implements ClipSource {
         return first;
     }
 
-    private ClipCanvas.Pictures pictures(LabelledSegment segment, int first) {
+    private ClipCanvas.Pictures pictures(Example segment, int first) {
         List<byte[]> pictures = new ArrayList<>(clipFrames);
         List<PatchDescriptors> allDescriptors = new ArrayList<>();
-        for (int frame : segment.segment().frames().subList(first, first + clipFrames)) {
+        for (int frame : segment.frames().subList(first, first + clipFrames)) {
             pictures.add(frames.read(segment.video(), frame));
             if (descriptors) {
                 allDescriptors.add(frames.descriptors(segment.video(), frame));
@@ -176,9 +200,9 @@ public final class DatasetClips implements ClipSource {
     }
 
     private void paste(ClipCanvas canvas, SeededRandom random) {
-        LabelledSegment donor = segments.segment(random.integer(size()));
+        Example donor = examples.get(random.integer(size()));
         int first = firstFrame(random, donor);
-        List<Segment.SegmentObject> all = donor.segment().objects();
+        List<Segment.SegmentObject> all = donor.objects();
         int sure = random.integer(all.size());
         List<Segment.SegmentObject> chosen = new ArrayList<>();
         for (int k = 0; k < all.size(); k++) {

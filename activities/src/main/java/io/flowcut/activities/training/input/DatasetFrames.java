@@ -7,6 +7,8 @@ import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.models.mask2former.Resampler;
+import io.flowcut.activities.storage.Scratch;
+import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
@@ -19,14 +21,17 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Frames of a dataset's videos, reduced to a size and kept in memory up to a limit. Not thread-safe.
+ * Frames of a dataset's videos, reduced to a size and kept in memory up to a limit. They are kept in the scratch folder as well, because
+ * seeking in a video takes longer than a step of training. Not thread-safe.
  */
 public final class DatasetFrames implements AutoCloseable {
+    private static final int VERSION = 1;
     private static final int OPEN_VIDEOS = 8;
 
     private final Optional<DescriptorStore> seen;
     private final PropagatedFeatures propagation = new PropagatedFeatures();
     private final LabelledVideos videos;
+    private final Scratch scratch;
     private final int width;
     private final int height;
     private final Cache<String, FrameSource> open = Caffeine.newBuilder()
@@ -48,6 +53,7 @@ public final class DatasetFrames implements AutoCloseable {
     public DatasetFrames(Storage storage, Optional<ObjectnessNetwork> objectness, int width, int height, long limit) {
         seen = objectness.map(network -> new DescriptorStore(network, storage.scratch()));
         videos = new LabelledVideos(storage);
+        scratch = storage.scratch();
         this.width = width;
         this.height = height;
         frames = Caffeine.newBuilder()
@@ -74,7 +80,19 @@ public final class DatasetFrames implements AutoCloseable {
      * @throws FlowCutException of type BadInput when the video is another than was labelled, or cannot be decoded
      */
     byte[] read(DatasetVideo video, int frame) {
-        return frames.get(new Key(video.name(), frame), key -> reduced(video, decode(video, frame)));
+        return frames.get(new Key(video.name(), frame), key -> fromScratch(video, frame));
+    }
+
+    private byte[] fromScratch(DatasetVideo video, int frame) {
+        String key = StepKey.of("reduced frame", VERSION)
+                .input(video.digest())
+                .input("frame " + frame + " at " + width(video) + "x" + height(video))
+                .hex();
+        return scratch.read(key).orElseGet(() -> {
+            byte[] pixels = reduced(video, decode(video, frame));
+            scratch.write(key, out -> out.write(pixels));
+            return pixels;
+        });
     }
 
     /** What a frame shows. */

@@ -61,9 +61,30 @@ public final class DatasetSide {
         }
         List<Segment.SegmentObject> found = new ArrayList<>();
         for (VisFile.Entry object : objects.getOrDefault(entry.id(), List.of())) {
-            found.add(new Segment.SegmentObject(object.score(), masks(object, entry)));
+            found.add(new Segment.SegmentObject(object.score(), masks(object, entry), className(object)));
         }
         return new LabelledSegment(video, new Segment(origin.frames(), found));
+    }
+
+    /** The names of the classes, in the order of their numbers. */
+    public List<String> classes() {
+        return file.categories().values().stream()
+                .map(VisFile.Category::name)
+                .distinct()
+                .toList();
+    }
+
+    private String className(VisFile.Entry object) {
+        VisFile.Category category = file.categories().get(object.categoryId());
+        if (category == null) {
+            throw badInput(file.toString(), "annotations[" + object.index() + "].category_id: no such category");
+        }
+        return category.name();
+    }
+
+    /** The video and the frames of a segment, without reading its masks. */
+    public VisFile.Origin origin(int index) {
+        return origin(segments.get(index));
     }
 
     private VisFile.Origin origin(VisFile.Video entry) {
@@ -83,11 +104,6 @@ public final class DatasetSide {
                     file.toString(), "annotations[" + object.index() + "]: no mask in one of the segment's frames")));
         }
         return masks;
-    }
-
-    /** Name of the video of a segment, without reading its masks. */
-    public String video(int index) {
-        return origin(segments.get(index)).videoId();
     }
 
     /** A few frames of a video and the objects that are labelled in them. */

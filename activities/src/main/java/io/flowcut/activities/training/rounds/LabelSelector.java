@@ -5,9 +5,10 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.SegmentBuilder;
 import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackClass;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
-import io.flowcut.activities.prediction.TrainedModels.SharedModel;
+import io.flowcut.activities.prediction.InstanceModel;
 import io.flowcut.activities.prediction.VideoPredictor;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;
@@ -20,6 +21,7 @@ import io.flowcut.activities.training.input.DatasetSide;
 import io.flowcut.activities.training.input.LabelledVideos;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.RoundsConfig;
@@ -39,6 +41,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Predicts the training videos of a dataset and selects the tracks that become the next labels: those of at least
@@ -48,15 +51,15 @@ import java.util.TreeMap;
  */
 public final class LabelSelector {
     /** To be raised when other tracks are selected from the same predictions. */
-    private static final int VERSION = 5;
+    private static final int VERSION = 6;
 
-    private final SharedModel model;
+    private final InstanceModel model;
     private final ArtifactStore store;
     private final LabelledVideos videos;
     private final PredictionConfig prediction;
     private final RoundsConfig rounds;
 
-    public LabelSelector(SharedModel model, Storage storage, PredictionConfig prediction, RoundsConfig rounds) {
+    public LabelSelector(InstanceModel model, Storage storage, PredictionConfig prediction, RoundsConfig rounds) {
         this.model = model;
         this.store = storage.artifacts();
         videos = new LabelledVideos(storage);
@@ -73,12 +76,19 @@ public final class LabelSelector {
      */
     record Selection(ArtifactRef segments, int segmentCount, int tracks, int unsure, int disagreeing) {}
 
+    /** The classes that selected tracks may have: those of true labels, and those that the model gives. */
+    List<String> classes(AssembledDataset dataset) {
+        return Stream.concat(dataset.train().classes().stream(), model.classes().stream())
+                .distinct()
+                .toList();
+    }
+
     /** Selects from every training video that has labels, in the order of the dataset. */
     Map<DatasetVideo, Selection> select(AssembledDataset dataset, Runnable alive) {
         DatasetSide train = dataset.train();
         Map<String, List<Integer>> byVideo = new LinkedHashMap<>();
         for (int index = 0; index < train.size(); index++) {
-            byVideo.computeIfAbsent(train.video(index), name -> new ArrayList<>())
+            byVideo.computeIfAbsent(train.origin(index).videoId(), name -> new ArrayList<>())
                     .add(index);
         }
         Map<DatasetVideo, Selection> selections = new LinkedHashMap<>();
@@ -130,7 +140,7 @@ public final class LabelSelector {
             } else if (labels.of(track) < rounds.minAgreement()) {
                 disagreeing++;
             } else {
-                kept.add(new Track(kept.size() + 1, track.score(), track.masks()));
+                kept.add(new Track(kept.size() + 1, track.score(), track.masks(), track.named()));
             }
         }
         VideoTracks selected = new VideoTracks(video.name(), video.frames(), video.width(), video.height(), kept);
@@ -170,17 +180,19 @@ public final class LabelSelector {
         private record Place(int frame, Rle mask) {}
 
         private final Map<Place, NavigableMap<Integer, Rle>> trackOf = new HashMap<>();
+        private final Map<Rle, String> classes = new HashMap<>();
         private final TrackAgreement masks = new TrackAgreement();
 
         void add(Segment segment) {
             List<Segment.SegmentObject> objects = segment.objects().stream()
-                    .filter(object -> object.score() >= 1)
+                    .filter(Segment.SegmentObject::isTrue)
                     .toList();
             for (Segment.SegmentObject object : objects) {
                 NavigableMap<Integer, Rle> track = new TreeMap<>();
                 for (int t = 0; t < object.masks().size(); t++) {
                     int frame = segment.frames().get(t);
                     Rle mask = object.masks().get(t);
+                    classes.put(mask, object.className());
                     track.putAll(trackOf.getOrDefault(new Place(frame, mask), new TreeMap<>(Map.of(frame, mask))));
                 }
                 track.forEach((frame, mask) -> trackOf.put(new Place(frame, mask), track));
@@ -203,7 +215,8 @@ public final class LabelSelector {
                             1,
                             entry.getValue().entrySet().stream()
                                     .map(mask -> new TrackMask(mask.getKey(), mask.getValue(), 1))
-                                    .toList())));
+                                    .toList(),
+                            new TrackClass(classes.getOrDefault(entry.getKey().mask(), ClassNames.NONE), null))));
             return tracks;
         }
 

@@ -1,8 +1,10 @@
 package io.flowcut.activities.training.rounds;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.export.YouTubeVisWriter;
+import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileSystem;
@@ -61,18 +63,21 @@ public final class NextLabels {
             unsure += selection.unsure();
             disagreeing += selection.disagreeing();
         }
-        String digest = segments == 0 ? "" : write(dataset, selections, output);
+        String digest = segments == 0 ? "" : write(dataset, selector.classes(dataset), selections, output);
         return new RoundDataset(digest, videos, segments, tracks, unsure, disagreeing);
     }
 
     private String write(
-            AssembledDataset dataset, Map<DatasetVideo, LabelSelector.Selection> selections, OutputFolder output) {
+            AssembledDataset dataset,
+            List<String> classes,
+            Map<DatasetVideo, LabelSelector.Selection> selections,
+            OutputFolder output) {
         MessageDigest digest = Sha256.begin();
         List<FileSystem.Draft> staged = new ArrayList<>();
         try {
             FileSystem.Draft train = output.stage(TRAIN);
             staged.add(train);
-            writeSegments(new DigestOutputStream(train.stream(), digest), selections);
+            writeSegments(new DigestOutputStream(train.stream(), digest), classes, selections);
             for (String file : List.of("val.json", "videos.jsonl")) {
                 FileSystem.Draft copy = output.stage(file);
                 staged.add(copy);
@@ -96,10 +101,15 @@ public final class NextLabels {
         }
     }
 
-    private void writeSegments(OutputStream out, Map<DatasetVideo, LabelSelector.Selection> selections)
+    private void writeSegments(
+            OutputStream out, List<String> classes, Map<DatasetVideo, LabelSelector.Selection> selections)
             throws IOException {
-        try (YouTubeVisWriter writer =
-                new YouTubeVisWriter(out, "FlowCut labels of a further round", PipelineConfig.MODEL)) {
+        try (YouTubeVisWriter writer = new YouTubeVisWriter(
+                new JsonFactory().createGenerator(out),
+                "FlowCut labels of a further round",
+                PipelineConfig.MODEL,
+                null,
+                VisFile.Category.numbered(classes))) {
             for (Map.Entry<DatasetVideo, LabelSelector.Selection> entry : selections.entrySet()) {
                 DatasetVideo video = entry.getKey();
                 try (JsonLines.Reader<Segment> segments =

@@ -6,8 +6,7 @@ import io.flowcut.activities.evaluation.ytvis.ApFigures;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.prediction.TrainedModels.SharedModel;
-import io.flowcut.activities.prediction.VideoPredictor;
+import io.flowcut.activities.prediction.InstanceModel;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.activities.training.input.AssembledDataset;
@@ -51,7 +50,7 @@ public final class SegmentValidation {
      * @param alive called after each segment; what it throws ends the work
      * @throws FlowCutException of type BadInput when the dataset has nothing to validate on
      */
-    public Validation process(SharedModel model, double minScore, ValidationSamples samples, Runnable alive) {
+    public Validation process(InstanceModel model, double minScore, ValidationSamples samples, Runnable alive) {
         DatasetSide side = requireVal();
         int count = Math.min(most, side.size());
         int[] chosen = IntStream.range(0, count)
@@ -64,8 +63,7 @@ public final class SegmentValidation {
             Path found = folder.path().resolve("found.json");
             write(truth, side, chosen, (number, segment) -> truth(segment));
             write(found, side, chosen, (number, segment) -> {
-                List<Track> tracks = VideoPredictor.ofClip(
-                        model,
+                List<Track> tracks = model.tracks(
                         frames.read(segment),
                         segment.video().width(),
                         segment.video().height(),
@@ -96,7 +94,8 @@ public final class SegmentValidation {
     private static List<Track> truth(LabelledSegment segment) {
         List<Track> tracks = new ArrayList<>();
         for (Segment.SegmentObject object : segment.segment().objects()) {
-            tracks.add(object.asTrack(tracks.size() + 1));
+            // The metric is class-agnostic.
+            tracks.add(new Segment.SegmentObject(object.score(), object.masks()).asTrack(tracks.size() + 1));
         }
         return tracks;
     }

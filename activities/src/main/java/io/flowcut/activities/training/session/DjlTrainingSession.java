@@ -7,23 +7,16 @@ import ai.djl.nn.Parameter;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.jni.JniUtils;
 import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.WeightsFile;
-import io.flowcut.activities.models.mask2former.ClipFrames;
-import io.flowcut.activities.models.mask2former.ClipInput;
 import io.flowcut.activities.models.mask2former.ModelDescription;
-import io.flowcut.activities.models.mask2former.VideoMaskNetwork;
-import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.EngineFailures;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.training.input.ClipSource;
-import io.flowcut.activities.training.input.ClipSource.TrainingClip;
-import io.flowcut.activities.training.input.ReadAhead;
 import io.flowcut.activities.training.loss.SetLoss;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;
-import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -31,11 +24,8 @@ import io.flowcut.workflows.training.StepReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -57,34 +47,22 @@ public final class DjlTrainingSession implements TrainingSession {
 
     private static final double FALLEN = 0.1;
 
-    private final TrainingConfig config;
     private final TrainingLoopConfig loop;
     private final NDManager manager;
-    private final VideoMaskNetwork network;
+    private final Learner learner;
+    private final Layer network;
     private final DataType type;
-    private final ClipSource clips;
-    private final ClipInput input;
-    private final ReadAhead<Batch> batches;
-    private final SetLoss loss;
     private final AdamW optimizer;
     private final LossScale lossScale;
     private long step;
     private double rateScale = 1;
 
-    private DjlTrainingSession(
-            TrainingConfig config, ClipSource clips, NDManager manager, VideoMaskNetwork network, DataType type) {
-        this.config = config;
-        this.loop = config.loop();
-        this.clips = clips;
+    private DjlTrainingSession(TrainingLoopConfig loop, Learner learner, NDManager manager, DataType type) {
+        this.loop = loop;
+        this.learner = learner;
         this.manager = manager;
-        this.network = network;
+        this.network = learner.start(manager);
         this.type = type;
-        this.input = new ClipInput(
-                config.network().height(),
-                config.network().width(),
-                config.network().motion());
-        this.batches = new ReadAhead<>("flowcut-batches", this::read, loop.batch(), 1);
-        this.loss = new SetLoss(config.loop().lossPoints());
         Map<String, Parameter> trained = new LinkedHashMap<>(network.weights());
         trained.values().removeIf(weight -> !weight.requiresGradient());
         trained.values().forEach(weight -> weight.getArray().setRequiresGradient(true));
@@ -95,32 +73,24 @@ public final class DjlTrainingSession implements TrainingSession {
     /**
      * A session at step 0.
      *
-     * @param clips what is trained on; closed with the session
-     * @param backbone weights of torchvision that the backbone starts from, a safetensors file
-     * @throws FlowCutException of type BadInput when those weights do not fit
+     * @param learner closed with the session
+     * @throws FlowCutException of type BadInput when the weights that it starts from do not fit
      */
     public static DjlTrainingSession open(
-            Engines engines, TrainingConfig config, ClipSource clips, ComputeDevice device, Optional<Path> backbone) {
+            Engines engines, TrainingLoopConfig loop, Learner learner, ComputeDevice device) {
         // DJL's PyTorch engine has no BFLOAT16.
-        boolean exact = !device.djl().isGpu() || config.loop().precision().equals("fp32");
-        return open(engines, config, clips, device, backbone, exact ? DataType.FLOAT32 : DataType.FLOAT16);
+        boolean exact = !device.djl().isGpu() || loop.precision().equals("fp32");
+        return open(engines, loop, learner, device, exact ? DataType.FLOAT32 : DataType.FLOAT16);
     }
 
-    /** The same in a type, on a processor as well. */
+    /** The same in a type, on a CPU as well. */
     static DjlTrainingSession open(
-            Engines engines,
-            TrainingConfig config,
-            ClipSource clips,
-            ComputeDevice device,
-            Optional<Path> backbone,
-            DataType type) {
+            Engines engines, TrainingLoopConfig loop, Learner learner, ComputeDevice device, DataType type) {
         NDManager manager = engines.load(Engines.PYTORCH).newBaseManager(device.djl());
         try {
-            VideoMaskNetwork network = new VideoMaskNetwork(config.network());
-            network.start(manager, config.loop().seed());
-            backbone.ifPresent(network::startBackbone);
-            return new DjlTrainingSession(config, clips, manager, network, type);
+            return new DjlTrainingSession(loop, learner, manager, type);
         } catch (RuntimeException e) {
+            learner.close();
             manager.close();
             throw e;
         }
@@ -209,9 +179,9 @@ public final class DjlTrainingSession implements TrainingSession {
     private float[] backward() {
         float[] sum = new float[0];
         for (int part = 0; part < loop.accumulation(); part++) {
-            Batch batch = batches.get(dataPosition() + (long) part * loop.batch());
+            long position = dataPosition() + (long) part * loop.batch();
             SplittableRandom random = new SplittableRandom((loop.seed() * MIX + step) * MIX + part);
-            float[] terms = Pass.withGradients(() -> backward(batch, random));
+            float[] terms = Pass.withGradients(() -> backward(position, random));
             sum = sum.length == 0 ? new float[terms.length] : sum;
             for (int i = 0; i < terms.length; i++) {
                 sum[i] += terms[i] / loop.accumulation();
@@ -221,31 +191,13 @@ public final class DjlTrainingSession implements TrainingSession {
     }
 
     /** Adds the gradients of one batch; returns its terms of the loss. */
-    private float[] backward(Batch batch, SplittableRandom random) {
-        int frames = batch.clips().get(0).frames();
+    private float[] backward(long position, SplittableRandom random) {
         try (NDManager scope = manager.newSubManager()) {
-            ClipInput.Tensors seen =
-                    input.tensors(scope, batch.input(), batch.clips().size() * frames);
-            NetworkOutput output =
-                    network.predict(new Pass(scope, type), seen, batch.clips().size(), frames);
-            SetLoss.Terms terms = loss.of(output, batch.clips(), random);
+            SetLoss.Terms terms = learner.loss(new Pass(scope, type), position, random);
             NDArray scaled = EngineArrays.scale(terms.total(), lossScale.value() / loop.accumulation());
             JniUtils.backward((PtNDArray) scaled, (PtNDArray) scaled.onesLike(), false, false);
             return terms.layers().toFloatArray();
         }
-    }
-
-    /** Some clips and what the network sees of them; see {@link ClipInput#values}. */
-    private record Batch(List<TrainingClip> clips, ClipInput.Values input) {}
-
-    /** Reads a batch and looks for motion in it, which is the longer part, while the network is at work on the one before. */
-    private Batch read(long position) {
-        List<TrainingClip> batch = new ArrayList<>();
-        for (int i = 0; i < loop.batch(); i++) {
-            batch.add(clips.clip(position + i));
-        }
-        List<ClipFrames> pictures = batch.stream().map(TrainingClip::pictures).toList();
-        return new Batch(batch, input.values(pictures, batch.get(0).frames()));
     }
 
     /** The terms are those of the last layer, then the sum over all others. */
@@ -317,8 +269,7 @@ public final class DjlTrainingSession implements TrainingSession {
 
     @Override
     public void exportModel(Path folder) {
-        ModelDescription.of(config.network(), loop.clipFrames(), step, loop.seed())
-                .write(folder);
+        learner.export(folder, step);
         WeightsFile.save(folder.resolve(ModelDescription.WEIGHTS), network.arrays());
     }
 
@@ -329,9 +280,7 @@ public final class DjlTrainingSession implements TrainingSession {
 
     @Override
     public void close() {
-        batches.close();
-        clips.close();
-        input.close();
+        learner.close();
         manager.close();
     }
 }

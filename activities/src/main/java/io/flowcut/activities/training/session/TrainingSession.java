@@ -42,8 +42,8 @@ public interface TrainingSession extends AutoCloseable {
     void restore(Path folder);
 
     /**
-     * Writes the model as {@link io.flowcut.activities.models.mask2former.VideoMaskModel} loads it: model.json (sizes, input,
-     * preprocessing) and model.safetensors (the weights).
+     * Writes a model folder: model.json (sizes, input, classes), model.safetensors (the trained weights) and, of a model on DINOv2,
+     * model.onnx.
      *
      * @param folder a folder, made when missing; files of the same names in it are replaced
      * @throws FlowCutException of type Storage when it cannot be written

@@ -132,11 +132,11 @@ public final class TrainingTracker {
 
     /** What MLflow's clients know a model by: MLmodel with its signature, and an example of its input. */
     private void describeModel(TrainingRequest training, RoundResult best, OutputFolder output) {
-        MlflowModel model = new MlflowModel(training.config(), best);
-        output.write("model/" + MlflowModel.FILE, model.mlModel());
         String dataset = training.resumeFrom().orElseThrow().first().uri();
         try (ClipSource clips = backend.clips(dataset, training.config())) {
-            output.write("model/" + MlflowModel.EXAMPLE, model.example(clips.clip(0)));
+            new MlflowModel(training.config().network(), best, clips.classes())
+                    .files(clips.clip(0))
+                    .forEach((name, content) -> output.write("model/" + name, content));
         }
     }
 

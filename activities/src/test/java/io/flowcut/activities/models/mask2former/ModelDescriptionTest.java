@@ -3,7 +3,7 @@ package io.flowcut.activities.models.mask2former;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.activities.training.input.Configs;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ class ModelDescriptionTest {
 
     @Test
     void readsWhatItWrote() {
-        ModelDescription description = ModelDescription.of(NetworkConfig.DEFAULT, 2, 1800, 7);
+        ModelDescription description = ModelDescription.of(Configs.TINY, 2, 1800, 7);
         description.write(folder);
         assertThat(ModelDescription.read(folder)).isEqualTo(description);
     }
@@ -33,7 +33,7 @@ class ModelDescriptionTest {
     }
 
     private void assertRefused(String written, String instead, String message) throws IOException {
-        ModelDescription.of(NetworkConfig.DEFAULT, 2, 1800, 7).write(folder);
+        ModelDescription.of(Configs.TINY, 2, 1800, 7).write(folder);
         Path file = folder.resolve(ModelDescription.FILE);
         Files.writeString(file, Files.readString(file).replaceFirst(written, instead));
         assertThatThrownBy(() -> ModelDescription.read(folder))

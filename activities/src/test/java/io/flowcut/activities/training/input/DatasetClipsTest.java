@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.activities.foreground.PatchDescriptors;
 import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StorageOptions;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
@@ -305,7 +306,11 @@ class DatasetClipsTest {
                 .hasMessageContaining("training.clipFrames: 3 is not allowed; allowed: 1 to 2");
 
         Pictures.write(boxes.frame(0, 1), folder.resolve("video1/00000.png"));
-        try (DatasetClips clips = open(NONE, 64, 96, 1 << 20)) {
+        // Frames that are still in the scratch folder are those that were labelled.
+        try (Storage elsewhere = new Storage(new StorageOptions(
+                        folder.resolve("store").toString(), "", "", false, "", 0, folder.resolve("scratch"), 1 << 28));
+                DatasetClips clips = DatasetClips.open(
+                        boxes.uri(), Configs.training(Map.of(), Map.of(), NONE), elsewhere, Runtimes.OBJECTNESS)) {
             assertThatThrownBy(() -> {
                         for (int p = 0; p < SEGMENTS; p++) {
                             clips.clip(p);

@@ -1,6 +1,8 @@
 package io.flowcut.activities.training.input;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import io.flowcut.activities.dataset.export.YouTubeVisWriter;
+import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
@@ -8,6 +10,7 @@ import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.activities.video.VideoProber;
+import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
@@ -30,6 +33,7 @@ public final class RedBoxes {
     private final Storage storage;
     private final int frames;
     private final double speed;
+    private List<String> classes = List.of(ClassNames.NONE, ClassNames.NONE);
 
     /**
      * @param folder gets the videos and the dataset
@@ -48,6 +52,12 @@ public final class RedBoxes {
     /** On a local disk. */
     public static RedBoxes local(Path folder, Storage storage, int frames, double speed) {
         return new RedBoxes(folder, folder.toUri().toString().replaceAll("/$", ""), storage, frames, speed);
+    }
+
+    /** Gives the two boxes classes. */
+    public RedBoxes named(String red, String blue) {
+        classes = List.of(red, blue);
+        return this;
     }
 
     /** The dataset. */
@@ -113,7 +123,12 @@ public final class RedBoxes {
     }
 
     private void writeSide(Path file, int videos, boolean val) throws IOException {
-        try (YouTubeVisWriter writer = new YouTubeVisWriter(Files.newOutputStream(file), "red boxes", "truth")) {
+        try (YouTubeVisWriter writer = new YouTubeVisWriter(
+                new JsonFactory().createGenerator(Files.newOutputStream(file)),
+                "red boxes",
+                "truth",
+                null,
+                VisFile.Category.numbered(classes.stream().distinct().toList()))) {
             List<Integer> firsts = new ArrayList<>();
             for (int v = 0; v < videos; v++) {
                 for (int t = 0; isVal(v, videos) == val && t + 1 < frames; t++) {
@@ -127,7 +142,8 @@ public final class RedBoxes {
                 for (int object = 0; object < 2; object++) {
                     List<Rle> masks =
                             List.of(Rle.encode(box(object, firsts.get(s))), Rle.encode(box(object, firsts.get(s) + 1)));
-                    writer.annotation(s + 1, 2, new Segment.SegmentObject(0.9, masks).asTrack(object + 1));
+                    writer.annotation(
+                            s + 1, 2, new Segment.SegmentObject(0.9, masks, classes.get(object)).asTrack(object + 1));
                 }
             }
         }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.models.mask2former.VideoMaskModel;
 import io.flowcut.activities.prediction.ColourModel;
+import io.flowcut.activities.prediction.InstanceModel;
 import io.flowcut.activities.prediction.TrainedModels;
-import io.flowcut.activities.prediction.TrainedModels.SharedModel;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Runtimes;
@@ -49,7 +49,7 @@ class RoundsTest {
         Files.writeString(files.resolve("model.safetensors"), "weights");
     }
 
-    private SharedModel open(VideoMaskModel loaded) {
+    private InstanceModel open(VideoMaskModel loaded) {
         // The model lives as long as the test.
         return new TrainedModels(Runtimes.CPU, (path, placement) -> loaded, Runtimes.OBJECTNESS, storage)
                 .open(folder.resolve("model").toString());

@@ -146,6 +146,11 @@ class DjlTrainingSessionTest {
         ClipSource shapes = clips();
         ClipSource empty = new ClipSource() {
             @Override
+            public String digest() {
+                return "empty";
+            }
+
+            @Override
             public int size() {
                 return 1;
             }

@@ -2,6 +2,7 @@ package io.flowcut.activities.training.session;
 
 import io.flowcut.activities.models.mask2former.ClipFrames;
 import io.flowcut.activities.training.input.ClipSource;
+import io.flowcut.activities.training.input.ClipSource.TrainingClip;
 import java.util.SplittableRandom;
 
 /** A few clips of two frames: two discs or boxes that move over a mottled ground, the same clips in every epoch. */
@@ -22,6 +23,11 @@ public final class ShapeClips implements ClipSource {
     @Override
     public int size() {
         return clips;
+    }
+
+    @Override
+    public String digest() {
+        return clips + " shapes of " + width + "x" + height;
     }
 
     @Override

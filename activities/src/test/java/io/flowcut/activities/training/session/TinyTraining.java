@@ -31,7 +31,7 @@ final class TinyTraining {
                         steps,
                         batch,
                         accumulation,
-                        loop.learningRate(),
+                        1e-3,
                         1,
                         loop.weightDecay(),
                         5,
@@ -51,12 +51,16 @@ final class TinyTraining {
     }
 
     static DjlTrainingSession open(TrainingConfig config, ClipSource clips) {
-        return DjlTrainingSession.open(new Engines(1), config, clips, ComputeDevice.CPU, Optional.empty());
+        return open(config, clips, DataType.FLOAT32);
     }
 
     /** In half precision, as on a GPU; a processor is slow at it, and slower with threads that wait for each other. */
     static DjlTrainingSession openHalf(TrainingConfig config, ClipSource clips) {
-        return DjlTrainingSession.open(
-                new Engines(1), config, clips, ComputeDevice.CPU, Optional.empty(), DataType.FLOAT16);
+        return open(config, clips, DataType.FLOAT16);
+    }
+
+    private static DjlTrainingSession open(TrainingConfig config, ClipSource clips, DataType type) {
+        Learner learner = new Mask2FormerLearner(config, clips, Optional.empty());
+        return DjlTrainingSession.open(new Engines(1), config.loop(), learner, ComputeDevice.CPU, type);
     }
 }

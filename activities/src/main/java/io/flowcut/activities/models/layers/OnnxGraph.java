@@ -1,0 +1,283 @@
+package io.flowcut.activities.models.layers;
+
+import ai.djl.nn.Parameter;
+import ai.onnx.proto.OnnxMl.AttributeProto;
+import ai.onnx.proto.OnnxMl.AttributeProto.AttributeType;
+import ai.onnx.proto.OnnxMl.GraphProto;
+import ai.onnx.proto.OnnxMl.ModelProto;
+import ai.onnx.proto.OnnxMl.NodeProto;
+import ai.onnx.proto.OnnxMl.TensorProto;
+import ai.onnx.proto.OnnxMl.TensorShapeProto;
+import ai.onnx.proto.OnnxMl.ValueInfoProto;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** An ONNX file in the making. Layers add their operators to it, so that a network that was trained in Java leaves without Python. */
+public final class OnnxGraph {
+    /** That of the shipped networks, which become part of such files. ONNX Runtime has it since 1.17. */
+    private static final int OPSET = 20;
+
+    private static final int IR_VERSION = 9;
+
+    private final ModelProto.Builder model =
+            ModelProto.newBuilder().setIrVersion(IR_VERSION).setProducerName("FlowCut");
+    private final GraphProto.Builder graph = GraphProto.newBuilder();
+    private int names;
+
+    public OnnxGraph(String name) {
+        graph.setName(name);
+        model.addOpsetImportBuilder().setDomain("").setVersion(OPSET);
+    }
+
+    /** An input of unsigned bytes. An axis is its length, or a name where any length will do. */
+    public Value bytesInput(String name, Object... axes) {
+        graph.addInput(info(name, TensorProto.DataType.UINT8, axes));
+        return new Value(name);
+    }
+
+    /** An output of floats, with axes like those of an input. */
+    public void output(String name, Value value, Object... axes) {
+        rename(value, name);
+        graph.addOutput(info(name, TensorProto.DataType.FLOAT, axes));
+    }
+
+    private void rename(Value value, String name) {
+        graph.addNodeBuilder().setOpType("Identity").addInput(value.name).addOutput(name);
+    }
+
+    private static ValueInfoProto info(String name, TensorProto.DataType type, Object... axes) {
+        ValueInfoProto.Builder info = ValueInfoProto.newBuilder().setName(name);
+        TensorShapeProto.Builder shape = info.getTypeBuilder()
+                .getTensorTypeBuilder()
+                .setElemType(type.getNumber())
+                .getShapeBuilder();
+        for (Object axis : axes) {
+            if (axis instanceof Number length) {
+                shape.addDimBuilder().setDimValue(length.longValue());
+            } else {
+                shape.addDimBuilder().setDimParam(axis.toString());
+            }
+        }
+        return info.build();
+    }
+
+    public void metadata(String key, String value) {
+        model.addMetadataPropsBuilder().setKey(key).setValue(value);
+    }
+
+    public Value constant(Tensor tensor) {
+        ByteBuffer bytes =
+                ByteBuffer.allocate(Float.BYTES * tensor.values().length).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.asFloatBuffer().put(tensor.values());
+        return initializer(TensorProto.newBuilder()
+                .setDataType(TensorProto.DataType.FLOAT.getNumber())
+                .addAllDims(boxed(tensor.shape()))
+                .setRawData(UnsafeByteOperations.unsafeWrap(bytes.array())));
+    }
+
+    /** The present values of a weight. */
+    public Value constant(Parameter weight) {
+        return constant(EngineArrays.tensor(weight.getArray()));
+    }
+
+    public Value constant(double number) {
+        return constant(new Tensor(new long[0], new float[] {(float) number}));
+    }
+
+    /** A list of integers, such as a shape. */
+    public Value integers(long... values) {
+        return initializer(TensorProto.newBuilder()
+                .setDataType(TensorProto.DataType.INT64.getNumber())
+                .addDims(values.length)
+                .addAllInt64Data(boxed(values)));
+    }
+
+    private Value initializer(TensorProto.Builder tensor) {
+        Value value = unnamed();
+        graph.addInitializer(tensor.setName(value.name));
+        return value;
+    }
+
+    private Value unnamed() {
+        return new Value("flowcut/" + names++);
+    }
+
+    private static List<Long> boxed(long... values) {
+        return Arrays.stream(values).boxed().toList();
+    }
+
+    /**
+     * Adds what another ONNX file computes for its first output. Its names stay, so a graph can include only one file.
+     *
+     * @param input takes the place of its only input
+     */
+    public Value include(byte[] file, Value input) {
+        GraphProto other;
+        try {
+            other = ModelProto.parseFrom(file).getGraph();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("not an ONNX file", e);
+        }
+        String output = other.getOutput(0).getName();
+        Set<String> needed = new HashSet<>(Set.of(output));
+        Deque<NodeProto> nodes = new ArrayDeque<>();
+        for (int i = other.getNodeCount() - 1; i >= 0; i--) {
+            NodeProto node = other.getNode(i);
+            if (node.getOutputList().stream().anyMatch(needed::contains)) {
+                needed.addAll(node.getInputList());
+                nodes.addFirst(node);
+            }
+        }
+        rename(input, other.getInput(0).getName());
+        graph.addAllNode(nodes);
+        other.getInitializerList().stream()
+                .filter(tensor -> needed.contains(tensor.getName()))
+                .forEach(graph::addInitializer);
+        return new Value(output);
+    }
+
+    /**
+     * Writes the file.
+     *
+     * @throws FlowCutException of type Storage when it cannot be written
+     */
+    public void write(Path file) {
+        try (OutputStream out = Files.newOutputStream(file)) {
+            model.setGraph(graph).build().writeTo(out);
+        } catch (IOException e) {
+            throw FlowCutException.storage(file.toString(), "cannot be written", e);
+        }
+    }
+
+    private static AttributeProto attribute(String name, Object value) {
+        AttributeProto.Builder attribute = AttributeProto.newBuilder().setName(name);
+        if (value instanceof long[] integers) {
+            attribute.setType(AttributeType.INTS).addAllInts(boxed(integers));
+        } else if (value instanceof Float number) {
+            attribute.setType(AttributeType.FLOAT).setF(number);
+        } else if (value instanceof Integer number) {
+            attribute.setType(AttributeType.INT).setI(number);
+        } else {
+            byte[] text = value.toString().getBytes(StandardCharsets.UTF_8);
+            attribute.setType(AttributeType.STRING).setS(UnsafeByteOperations.unsafeWrap(text));
+        }
+        return attribute.build();
+    }
+
+    /** A tensor of the graph. Its methods add an operator, of which it is the first input. */
+    public final class Value {
+        private final String name;
+
+        private Value(String name) {
+            this.name = name;
+        }
+
+        public OnnxGraph graph() {
+            return OnnxGraph.this;
+        }
+
+        public Value apply(String operator, Value... inputs) {
+            return apply(operator, Map.of(), inputs);
+        }
+
+        /** @param attributes each an Integer, a Float, a String or a long[] */
+        public Value apply(String operator, Map<String, Object> attributes, Value... inputs) {
+            return apply(operator, 1, attributes, inputs).get(0);
+        }
+
+        /** An operator with several outputs. */
+        public List<Value> apply(String operator, int outputs, Map<String, Object> attributes, Value... inputs) {
+            NodeProto.Builder node = graph.addNodeBuilder().setOpType(operator).addInput(name);
+            Arrays.stream(inputs).forEach(input -> node.addInput(input.name));
+            // Sorted, so that the same network is the same file.
+            new TreeMap<>(attributes).forEach((key, value) -> node.addAttribute(attribute(key, value)));
+            List<Value> results =
+                    Stream.generate(OnnxGraph.this::unnamed).limit(outputs).toList();
+            results.forEach(result -> node.addOutput(result.name));
+            return results;
+        }
+
+        public Value add(Value other) {
+            return apply("Add", other);
+        }
+
+        public Value sub(Value other) {
+            return apply("Sub", other);
+        }
+
+        public Value mul(Value other) {
+            return apply("Mul", other);
+        }
+
+        public Value div(Value other) {
+            return apply("Div", other);
+        }
+
+        public Value matMul(Value other) {
+            return apply("MatMul", other);
+        }
+
+        /** 1 where it is greater, and 0 elsewhere. */
+        public Value greater(Value other) {
+            return apply("Greater", other).toFloat();
+        }
+
+        public Value toFloat() {
+            return apply("Cast", Map.of("to", TensorProto.DataType.FLOAT.getNumber()));
+        }
+
+        /** A length of 0 stays what it is, as that of a batch does. */
+        public Value reshape(long... shape) {
+            return apply("Reshape", integers(shape));
+        }
+
+        public Value transpose(long... axes) {
+            return apply("Transpose", Map.of("perm", axes));
+        }
+
+        /** The sum over the last axis, which stays with length 1. */
+        public Value sum() {
+            return apply("ReduceSum", integers(-1));
+        }
+
+        /** Parts of these lengths. */
+        public List<Value> split(int axis, long... lengths) {
+            return apply("Split", lengths.length, Map.of("axis", axis), integers(lengths));
+        }
+
+        public Value concat(int axis, Value... others) {
+            return apply("Concat", Map.of("axis", axis), others);
+        }
+
+        /** A constant whose first axis has length 1, once for each item of another value's batch. */
+        public Value forEachOf(Value batch, int axes) {
+            long[] ones = new long[axes - 1];
+            Arrays.fill(ones, 1);
+            return apply("Expand", batch.apply("Shape", Map.of("end", 1)).concat(0, integers(ones)));
+        }
+
+        /** Images (N, C, H, W) at another size: bilinear, with antialiasing. */
+        public Value resize(int height, int width) {
+            Value absent = new Value("");
+            Value sizes = apply("Shape", Map.of("end", 2)).concat(0, integers(height, width));
+            return apply("Resize", Map.of("mode", "linear", "antialias", 1), absent, absent, sizes);
+        }
+    }
+}

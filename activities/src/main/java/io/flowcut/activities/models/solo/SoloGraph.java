@@ -1,0 +1,70 @@
+package io.flowcut.activities.models.solo;
+
+import io.flowcut.activities.models.layers.OnnxGraph;
+import io.flowcut.activities.models.layers.OnnxGraph.Value;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.workflows.config.NetworkConfig;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Writes the model as ONNX. Its input is frames (N, H, W, 3) of any size, in RGB bytes. Its outputs are, in this order, the scores, masks
+ * and class probabilities of the instances of each frame.
+ */
+public final class SoloGraph {
+    public static final String INPUT = "frames";
+    public static final String SCORES = "scores";
+    public static final String MASKS = "masks";
+    public static final String CLASSES = "classes";
+
+    private static final String BATCH = "batch";
+
+    private final NetworkConfig config;
+    private final OnnxGraph graph = new OnnxGraph("flowcut");
+    private final Value images;
+    private final Value tokens;
+
+    private SoloGraph(NetworkConfig config, FrozenBackbone backbone) {
+        this.config = config;
+        images = graph.bytesInput(INPUT, BATCH, "height", "width", 3)
+                .transpose(0, 3, 1, 2)
+                .toFloat()
+                .resize(config.height(), config.width())
+                .div(graph.constant(255));
+        tokens = backbone.export(images, config.height() / SoloHead.PATCH, config.width() / SoloHead.PATCH);
+    }
+
+    /** Writes the frozen part alone, whose output is the tokens (N, patches, width) that the head is trained on. */
+    public static void writeBackbone(Path file, NetworkConfig config, FrozenBackbone backbone) {
+        SoloGraph part = new SoloGraph(config, backbone);
+        part.graph.output("embeddings", part.tokens, BATCH, patches(config), backbone.width());
+        part.graph.write(file);
+    }
+
+    /** Writes the whole model, with the names of its classes as a JSON list in its metadata. */
+    public static void write(
+            Path file, NetworkConfig config, FrozenBackbone backbone, SoloHead head, List<String> classes) {
+        new SoloGraph(config, backbone).finish(head, classes).write(file);
+    }
+
+    private OnnxGraph finish(SoloHead head, List<String> classes) {
+        int count = instances(config);
+        int height = config.height() / SoloHead.STRIDE;
+        int width = config.width() / SoloHead.STRIDE;
+        MaskNms.Instances found = MaskNms.export(head.export(images, tokens), count);
+        graph.output(SCORES, found.scores(), BATCH, count);
+        graph.output(MASKS, found.masks().reshape(0, count, height, width), BATCH, count, height, width);
+        graph.output(CLASSES, found.classes(), BATCH, count, classes.size());
+        graph.metadata(CLASSES, Json.COMPACT.valueToTree(classes).toString());
+        return graph;
+    }
+
+    /** The number of instances that the outputs have room for. */
+    public static int instances(NetworkConfig config) {
+        return Math.min(config.queries(), patches(config));
+    }
+
+    private static int patches(NetworkConfig config) {
+        return config.height() / SoloHead.PATCH * (config.width() / SoloHead.PATCH);
+    }
+}

@@ -1,0 +1,71 @@
+package io.flowcut.activities.training.input;
+
+import io.flowcut.activities.dataset.vis.VisFile;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
+import io.flowcut.activities.training.input.Examples.Example;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Each labelled frame of a dataset once, with the objects of all segments that hold it. A single segment lacks the objects that moved too far
+ * between its frames, and a model would learn them as background.
+ */
+final class SingleFrames implements Examples {
+    /** Masks of this IoU show one object. They differ where a video was labelled more than once. */
+    private static final double SAME = 0.5;
+
+    private final DatasetSide side;
+    private final List<Map.Entry<Place, List<Integer>>> segmentsByFrame;
+
+    private record Place(String video, int frame) {}
+
+    SingleFrames(DatasetSide side) {
+        this.side = side;
+        Map<Place, List<Integer>> segments = new LinkedHashMap<>();
+        for (int index = 0; index < side.size(); index++) {
+            VisFile.Origin origin = side.origin(index);
+            for (int frame : origin.frames()) {
+                segments.computeIfAbsent(new Place(origin.videoId(), frame), any -> new ArrayList<>())
+                        .add(index);
+            }
+        }
+        segmentsByFrame = List.copyOf(segments.entrySet());
+    }
+
+    @Override
+    public int size() {
+        return segmentsByFrame.size();
+    }
+
+    @Override
+    public Example get(int index) {
+        int frame = segmentsByFrame.get(index).getKey().frame();
+        List<LabelledSegment> segments = segmentsByFrame.get(index).getValue().stream()
+                .map(side::segment)
+                .toList();
+        List<Segment.SegmentObject> distinct = new ArrayList<>();
+        segments.stream()
+                .flatMap(labelled -> inFrame(labelled.segment(), frame))
+                .sorted(Comparator.comparingDouble(Segment.SegmentObject::score).reversed())
+                .forEachOrdered(object -> {
+                    Rle mask = object.masks().get(0);
+                    if (distinct.stream().noneMatch(kept -> kept.masks().get(0).iou(mask) > SAME)) {
+                        distinct.add(object);
+                    }
+                });
+        return new Example(segments.get(0).video(), List.of(frame), distinct);
+    }
+
+    private static Stream<Segment.SegmentObject> inFrame(Segment segment, int frame) {
+        int at = segment.frames().indexOf(frame);
+        return segment.objects().stream()
+                .map(object -> new Segment.SegmentObject(
+                        object.score(), List.of(object.masks().get(at)), object.category()));
+    }
+}

@@ -1,0 +1,96 @@
+package io.flowcut.activities.models.solo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.data.Offset.offset;
+
+import ai.djl.Device;
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.DataType;
+import ai.djl.ndarray.types.Shape;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.OnnxGraph;
+import io.flowcut.activities.models.layers.OnnxGraph.Value;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.Graph;
+import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.training.input.Configs;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SoloExportTest {
+    @TempDir
+    Path folder;
+
+    private static Tensor random(long seed, long... shape) {
+        int size = (int) new Shape(shape).size();
+        return new Tensor(shape, Layer.Start.normal(1).values(new SplittableRandom(seed), size));
+    }
+
+    private List<Tensor> run(OnnxGraph graph) {
+        graph.bytesInput("unused", 1);
+        graph.write(folder.resolve("model.onnx"));
+        try (Network<Graph> network = Runtimes.CPU.network("test", folder.resolve("model.onnx"))) {
+            return network.run("nothing", loaded -> loaded.run(new byte[1], 1));
+        }
+    }
+
+    @Test
+    void theExportedHeadComputesWhatTheTrainedOneDoes() {
+        SoloHead head = new SoloHead(Configs.dinov2(32, 64, 1).network(), 10, 3);
+        Tensor images = random(1, 2, 3, 32, 64);
+        Tensor tokens = random(2, 2, 8, 10);
+        try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
+            head.start(manager, 5);
+            Pass pass = new Pass(manager, DataType.FLOAT32);
+            SoloHead.Output<NDArray> trained = head.apply(pass, pass.constant(images), pass.constant(tokens));
+            OnnxGraph graph = new OnnxGraph("head");
+            SoloHead.Output<Value> exported = head.export(graph.constant(images), graph.constant(tokens));
+            graph.output("objectness", exported.objectness(), 2, 8, 1);
+            graph.output("classes", exported.classes(), 2, 8, 3);
+            graph.output("kernels", exported.kernels(), 2, 8, "kernel");
+            graph.output("features", exported.features(), 2, "kernel", 8, 16);
+            List<NDArray> expected =
+                    List.of(trained.objectness(), trained.classes(), trained.kernels(), trained.features());
+            List<Tensor> found = run(graph);
+            for (int i = 0; i < expected.size(); i++) {
+                assertThat(found.get(i).values())
+                        .containsExactly(expected.get(i).toFloatArray(), offset(1e-4f));
+            }
+        }
+    }
+
+    /** Four patches over three blocks of 2x2 pixels: two show the first two blocks, one a part of these, and one the third block. */
+    @Test
+    void eachObjectComesOutOnceAndItsPatchesVoteOnItsClass() {
+        float[] features = new float[3 * 2 * 6];
+        for (int i = 0; i < features.length; i++) {
+            features[i] = i % 6 / 2 == i / 12 ? 10 : 0;
+        }
+        OnnxGraph graph = new OnnxGraph("suppression");
+        MaskNms.Instances found = MaskNms.export(
+                new SoloHead.Output<>(
+                        graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {2, 3, 1, 0})),
+                        graph.constant(new Tensor(new long[] {1, 4, 2}, new float[] {20, 0, 0, 20, 20, 0, 20, 0})),
+                        graph.constant(new Tensor(
+                                new long[] {1, 4, 3}, new float[] {1, 1, -1, 1, 1, -1, 1, -1, -1, -1, -1, 1})),
+                        graph.constant(new Tensor(new long[] {1, 3, 2, 6}, features))),
+                3);
+        graph.output("scores", found.scores(), 1, 3);
+        graph.output("masks", found.masks(), 1, 3, 12);
+        graph.output("classes", found.classes(), 1, 3, 2);
+        List<Tensor> outputs = run(graph);
+        assertThat(outputs.get(0).values()).containsExactly(new float[] {0.952f, 0.5f, 0}, offset(0.002f));
+        assertThat(Arrays.copyOfRange(outputs.get(1).values(), 6, 18))
+                .containsExactly(new float[] {10, 10, 10, 10, -10, -10, -10, -10, -10, -10, 10, 10}, offset(0.01f));
+        assertThat(Arrays.copyOf(outputs.get(2).values(), 4))
+                .containsExactly(new float[] {0.48f, 0.52f, 1, 0}, offset(0.01f));
+    }
+}

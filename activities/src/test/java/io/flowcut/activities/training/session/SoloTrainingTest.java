@@ -1,0 +1,160 @@
+package io.flowcut.activities.training.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
+import io.flowcut.activities.models.mask2former.ModelDescription;
+import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.solo.FrozenBackbone;
+import io.flowcut.activities.models.solo.TokenEncoder;
+import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.prediction.InstanceModel;
+import io.flowcut.activities.prediction.TrainedModels;
+import io.flowcut.activities.prediction.VideoPredictor;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.Scratch;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StorageListener;
+import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.training.input.AssembledDataset;
+import io.flowcut.activities.training.input.ClipSource;
+import io.flowcut.activities.training.input.Configs;
+import io.flowcut.activities.training.input.DatasetClips;
+import io.flowcut.activities.training.input.LabelledVideos;
+import io.flowcut.activities.training.input.RedBoxes;
+import io.flowcut.activities.training.rounds.LabelSelector;
+import io.flowcut.activities.training.rounds.NextLabels;
+import io.flowcut.activities.training.rounds.SegmentValidation;
+import io.flowcut.activities.training.rounds.ValidationSamples;
+import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.config.RoundsConfig;
+import io.flowcut.workflows.config.TrainingConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The default model, on the DINOv2 that ships with FlowCut. */
+class SoloTrainingTest {
+    private static final int FRAMES = 4;
+
+    @TempDir
+    Path folder;
+
+    private final Storage storage = Storage.local(new MemoryStore());
+    private RedBoxes boxes;
+
+    @BeforeEach
+    void write() throws IOException {
+        boxes = RedBoxes.local(folder, storage, FRAMES, 2)
+                .named("red", "blaue Kiste")
+                .write(2);
+    }
+
+    private void train(int steps, String scratch, Consumer<DjlTrainingSession> work) {
+        TrainingConfig config = Configs.dinov2(RedBoxes.HEIGHT, RedBoxes.WIDTH, steps);
+        TokenEncoder encoder = new TokenEncoder(
+                config.network(), FrozenBackbone.shipped(), new ModelRuntime(new ModelCache(folder), "cpu", 1));
+        try (ClipSource clips = DatasetClips.open(boxes.uri(), config, storage, Runtimes.OBJECTNESS);
+                DjlTrainingSession session = DjlTrainingSession.open(
+                        new Engines(1),
+                        config.loop(),
+                        new SoloLearner(
+                                config,
+                                clips,
+                                encoder,
+                                new Scratch(folder.resolve(scratch), 1 << 28, StorageListener.NONE)),
+                        ComputeDevice.CPU)) {
+            work.accept(session);
+        }
+    }
+
+    private static void advance(TrainingSession session, int steps) {
+        for (int i = 0; i < steps; i++) {
+            session.advance();
+        }
+    }
+
+    @Test
+    void itLearnsMasksAndClassesAndKeepsThemInTheNextRound() {
+        train(60, "scratch", session -> {
+            advance(session, 60);
+            session.exportModel(folder.resolve("model"));
+        });
+        try (ModelRuntime runtime = new ModelRuntime(new ModelCache(folder), "cpu", 1);
+                AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
+            InstanceModel model = new TrainedModels(runtime, DjlVideoMaskModel::load, Runtimes.OBJECTNESS, storage)
+                    .open(folder.resolve("model").toString());
+            LabelledVideos videos = new LabelledVideos(storage);
+            List<Track> tracks = new VideoPredictor(model, videos::open, new PredictionConfig("", 3, 0.3))
+                    .process(videos.info(dataset.videos().get("video1")), () -> {})
+                    .tracks();
+            assertThat(tracks).extracting(Track::className).containsExactlyInAnyOrder("red", "blaue Kiste");
+            for (Track track : tracks) {
+                int box = track.className().equals("red") ? 0 : 1;
+                assertThat(track.masks())
+                        .hasSize(FRAMES)
+                        .allMatch(mask -> mask.mask().iou(Rle.encode(boxes.box(box, mask.frame()))) > 0.8);
+            }
+            assertThat(new SegmentValidation(dataset, storage, 3)
+                            .process(model, 0.05, new ValidationSamples(videos, 0.3), () -> {})
+                            .ap50())
+                    .isEqualTo(1);
+
+            String next = folder.resolve("next").toUri().toString();
+            LabelSelector selector = new LabelSelector(model, storage, PredictionConfig.DEFAULT, RoundsConfig.DEFAULT);
+            new NextLabels(storage.artifacts())
+                    .write(dataset, selector, new OutputFolder(storage.files(), next), () -> {});
+            try (AssembledDataset round = AssembledDataset.open(next, storage)) {
+                assertThat(round.train().classes()).containsExactly("red", "blaue Kiste");
+                assertThat(round.train().segment(0).segment().objects())
+                        .extracting(Segment.SegmentObject::className)
+                        .containsExactlyInAnyOrder("red", "blaue Kiste");
+            }
+        }
+    }
+
+    @Test
+    void resumedOnAHostWithoutItsSamplesItEndsWithTheSameFile() {
+        train(4, "scratch", session -> {
+            advance(session, 2);
+            session.save(folder.resolve("checkpoint"));
+            advance(session, 2);
+            session.exportModel(folder.resolve("whole"));
+        });
+        train(4, "other scratch", session -> {
+            session.restore(folder.resolve("checkpoint"));
+            advance(session, 2);
+            session.exportModel(folder.resolve("resumed"));
+        });
+        assertThat(Arrays.equals(bytes("whole/model.onnx"), bytes("resumed/model.onnx")))
+                .isTrue();
+    }
+
+    private byte[] bytes(String file) {
+        return storage.files().read(Location.of(folder.resolve(file))).orElseThrow();
+    }
+
+    @Test
+    void aCopyWithoutTheGraphSaysWhatIsMissing() throws IOException {
+        ModelDescription.ofGraph(NetworkConfig.DEFAULT, List.of("red"), 1, 0).write(folder.resolve("copy"));
+        Files.writeString(folder.resolve("copy/model.safetensors"), "");
+        TrainedModels models = new TrainedModels(Runtimes.CPU, DjlVideoMaskModel::load, Runtimes.OBJECTNESS, storage);
+        assertThatThrownBy(() -> models.open(folder.resolve("copy").toString()))
+                .hasMessageContaining("no model.onnx; copy the whole folder");
+    }
+}
