@@ -28,7 +28,7 @@ import java.util.zip.InflaterInputStream;
 public final class CoarseFlow implements FrameStep<CoarseFlow.Input> {
     private static final int VERSION = 3;
     /** Cells of the grid on its longer side: an eighth of 854. */
-    private static final int CELLS = 107;
+    public static final int CELLS = 107;
 
     private static final int PER_PIXEL = 4;
 

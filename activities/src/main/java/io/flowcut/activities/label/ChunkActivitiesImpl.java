@@ -16,7 +16,6 @@ import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ChunkSteps.Step;
-import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.video.ChunkActivities;
@@ -62,7 +61,6 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
     public FlowDone estimateFlow(ChunkRequest chunk) {
         VideoInfo video = chunk.video();
         FrameRange frames = chunk.frames();
-        FlowConfig config = chunk.config().flow();
         return ActivityBoundary.call(progress -> {
             ChunkKeys keys = keys(chunk);
             StepKey flow = keys.flow(frames);
@@ -75,7 +73,7 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
                             frames,
                             pairing,
                             videos.apply(video),
-                            () -> methods.estimators().apply(config)),
+                            () -> methods.estimators().apply(keys.flowSettings())),
                     scratch,
                     progress);
             StepStats coarse = runner.run(

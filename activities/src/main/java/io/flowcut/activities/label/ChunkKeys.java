@@ -79,7 +79,10 @@ public final class ChunkKeys {
         look = looking.map(ModelUse::sha256).orElse("");
         Optional<ModelUse> fusing = looking.map(any -> ShippedModel.FUSION.use());
         fusion = fusing.map(ModelUse::sha256).orElse("");
-        try (FlowEstimator flow = methods.estimators().apply(config.flow())) {
+        trained = config.prediction().named()
+                ? Optional.of(methods.trained().summary(config.prediction().model()))
+                : Optional.empty();
+        try (FlowEstimator flow = methods.estimators().apply(flowSettings())) {
             estimator = flow.identity();
             models.put(
                     Step.FLOW,
@@ -88,9 +91,6 @@ public final class ChunkKeys {
                             .toList());
         }
         outliner = outliner(methods);
-        trained = config.prediction().named()
-                ? Optional.of(methods.trained().summary(config.prediction().model()))
-                : Optional.empty();
         boolean asksWhatMoves = false;
         network = switch (config.steps()) {
             case MOTION -> "";
@@ -190,10 +190,21 @@ public final class ChunkKeys {
         return new FrameRange(0, video.frames());
     }
 
+    private boolean byFrameModel() {
+        return trained.filter(TrainedModels.Summary::seesSingleFrames).isPresent();
+    }
+
+    /** How flow is estimated. Beside a model that sees single frames it only finds shots and matches masks, on a coarse grid. */
+    FlowConfig flowSettings() {
+        FlowConfig flow = config.flow();
+        return byFrameModel() && !flow.byNetwork()
+                ? new FlowConfig(flow.model(), flow.stride(), Math.min(flow.maxSide(), 2 * CoarseFlow.CELLS))
+                : flow;
+    }
+
     /** How the masks are refined. */
     CrfConfig crf() {
-        boolean fine = config.steps() == ChunkSteps.MOTION
-                || trained.filter(TrainedModels.Summary::seesSingleFrames).isPresent();
+        boolean fine = config.steps() == ChunkSteps.MOTION || byFrameModel();
         return fine ? MaskRefiner.forFineMasks(config.crf()) : config.crf();
     }
 

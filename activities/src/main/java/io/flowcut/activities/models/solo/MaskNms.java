@@ -40,7 +40,10 @@ final class MaskNms {
         Value inside = probabilities.greater(graph.constant(0.5));
         Value areas = inside.sum();
         Value maskness = probabilities.mul(inside).sum().div(areas.add(epsilon));
-        Value scores = head.objectness().apply("Sigmoid").mul(maskness);
+        Value scores = head.objectness()
+                .apply("Sigmoid")
+                .mul(head.quality().apply("Sigmoid"))
+                .mul(maskness);
 
         Value shared = inside.matMul(inside.transpose(0, 2, 1));
         Value unions = areas.add(areas.transpose(0, 2, 1)).sub(shared);

@@ -18,7 +18,7 @@ import java.util.List;
 
 /**
  * The trained part of the model (Wang et al., SOLOv2: Dynamic and Fast Instance Segmentation, NeurIPS 2020). Each patch says whether it
- * lies on an object, the object's class, and a kernel. The kernel times the mask features of a pixel is the logit of the object's mask there.
+ * lies on an object, the object's class, the score that its pseudo-label would have, and a kernel. The kernel times the mask features of a pixel is the logit of the object's mask there.
  * All patches of an object learn at once, so it needs fewer steps than a decoder with learned queries.
  *
  * <p>The kernel also holds a penalty on the squared distance from a centre that the patch predicts. This separates objects that look alike.
@@ -39,6 +39,9 @@ public final class SoloHead extends Layer {
     /** Most patches are background. */
     private static final double FIRST_OBJECTNESS = -2;
 
+    /** Most labels are good. */
+    private static final double FIRST_QUALITY = 1.5;
+
     private final int rows;
     private final int columns;
     private final int channels;
@@ -51,6 +54,7 @@ public final class SoloHead extends Layer {
     private final Convolution fusion;
     private final Convolution fusionOut;
     private final Dense objectness;
+    private final Dense quality;
     private final Dense classes;
     private final Dense kernel;
     private final Dense kernelOut;
@@ -62,11 +66,12 @@ public final class SoloHead extends Layer {
      * What the head says of B images of P patches.
      *
      * @param objectness (B, P, 1) logits
+     * @param quality (B, P, 1) logits
      * @param classes (B, P, classes) logits
      * @param kernels (B, P, K)
      * @param features (B, K, H / STRIDE, W / STRIDE)
      */
-    public record Output<T>(T objectness, T classes, T kernels, T features) {}
+    public record Output<T>(T objectness, T quality, T classes, T kernels, T features) {}
 
     /** @param tokenWidth numbers of a token of the backbone */
     public SoloHead(NetworkConfig config, int tokenWidth, int classCount) {
@@ -82,6 +87,7 @@ public final class SoloHead extends Layer {
         fusion = part("fusion", convolution(FEATURES, FEATURES, 3, 1));
         fusionOut = part("fusion_out", convolution(FEATURES, FEATURES, 1, 1));
         objectness = part("objectness", dense(channels, 1, 1, FIRST_OBJECTNESS));
+        quality = part("quality", dense(channels, 1, 0.1, FIRST_QUALITY));
         classes = part("classes", dense(channels, classCount, 1, 0));
         kernel = part("kernel", dense(channels, channels, 1, 0));
         kernelOut = part("kernel_out", dense(channels, FEATURES + 1, 1, 0));
@@ -132,6 +138,7 @@ public final class SoloHead extends Layer {
         NDArray bias = own.get(1).sub(pull.mul(centre).sum(new int[] {2}, true));
         return new Output<>(
                 Pass.exact(objectness.apply(pass, x)),
+                Pass.exact(quality.apply(pass, x)),
                 Pass.exact(classes.apply(pass, x)),
                 NDArrays.concat(new NDList(own.get(0), bias, pull.add(pull), penalty.neg()), 2),
                 Pass.exact(features).concat(coordinates, 1));
@@ -164,6 +171,7 @@ public final class SoloHead extends Layer {
         Value bias = own.get(1).sub(pull.mul(centre).sum());
         return new Output<>(
                 objectness.export(x),
+                quality.export(x),
                 classes.export(x),
                 own.get(0).concat(2, bias, pull.add(pull), penalty.apply("Neg")),
                 features.concat(1, coordinates));

@@ -65,7 +65,7 @@ final class ClipCanvas {
         for (Segment.SegmentObject object : largestFirst(found, firstMask)) {
             if (objects.size() < MOST_OBJECTS) {
                 byte[] mask = mask(object, firstMask, placement);
-                objects.add(new ObjectLabel(object.className(), object.isTrue()));
+                objects.add(new ObjectLabel(object.className(), object.score()));
                 byte label = (byte) objects.size();
                 for (int i = 0; i < mask.length; i++) {
                     if (mask[i] < 0) {

@@ -36,8 +36,8 @@ public interface ClipSource extends AutoCloseable {
     @Override
     void close();
 
-    /** @param corrected whether a person checked or drew it, or it is ground truth */
-    record ObjectLabel(String className, boolean corrected) {}
+    /** @param score its quality score; 1 where a person checked or drew it, or it is ground truth */
+    record ObjectLabel(String className, double score) {}
 
     /**
      * One training example: neighbouring frames of a video at the network's size, and the masks of the objects in them.
@@ -60,14 +60,14 @@ public interface ClipSource extends AutoCloseable {
             }
         }
 
-        /** A clip of so many pseudo-labelled objects without a class. */
+        /** A clip of so many true objects without a class. */
         public TrainingClip(int frames, int height, int width, ClipFrames pictures, int instances, byte[] masks) {
             this(
                     frames,
                     height,
                     width,
                     pictures,
-                    Collections.nCopies(instances, new ObjectLabel(ClassNames.NONE, false)),
+                    Collections.nCopies(instances, new ObjectLabel(ClassNames.NONE, 1)),
                     masks);
         }
 

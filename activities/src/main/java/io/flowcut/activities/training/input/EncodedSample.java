@@ -20,9 +20,10 @@ public record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets) {
      * An object to be learned.
      *
      * @param category index of its class
+     * @param score as in {@link ClipSource.ObjectLabel}
      * @param coverage for each pixel of a mask of the head, how many of its {@link #FULL} pixels are the object's
      */
-    public record Target(int category, boolean corrected, byte[] coverage) {}
+    public record Target(int category, double score, byte[] coverage) {}
 
     /** @param clip of one frame */
     static EncodedSample of(TrainingClip clip, float[] tokens, List<String> classes) {
@@ -37,22 +38,21 @@ public record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets) {
                 }
             }
             ClipSource.ObjectLabel label = clip.labels().get(k);
-            targets.add(new Target(classes.indexOf(label.className()), label.corrected(), coverage));
+            targets.add(new Target(classes.indexOf(label.className()), label.score(), coverage));
         }
         return new EncodedSample(clip.pictures().rgb(), tokens, targets);
     }
 
     byte[] encode() {
-        int target = Integer.BYTES + 1 + rgb.length / 3 / FULL;
+        int target = Integer.BYTES + Double.BYTES + rgb.length / 3 / FULL;
         ByteBuffer bytes = ByteBuffer.allocate(
                 2 * Integer.BYTES + rgb.length + Short.BYTES * tokens.length + targets.size() * target);
         bytes.putInt(rgb.length).putInt(tokens.length).put(rgb);
         for (float value : tokens) {
             bytes.putShort((short) ((Float.floatToRawIntBits(value) + 0x8000) >>> 16));
         }
-        targets.forEach(one -> bytes.putInt(one.category())
-                .put((byte) (one.corrected() ? 1 : 0))
-                .put(one.coverage()));
+        targets.forEach(
+                one -> bytes.putInt(one.category()).putDouble(one.score()).put(one.coverage()));
         return bytes.array();
     }
 
@@ -66,7 +66,7 @@ public record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets) {
         }
         List<Target> targets = new ArrayList<>();
         while (bytes.hasRemaining()) {
-            Target target = new Target(bytes.getInt(), bytes.get() != 0, new byte[rgb.length / 3 / FULL]);
+            Target target = new Target(bytes.getInt(), bytes.getDouble(), new byte[rgb.length / 3 / FULL]);
             bytes.get(target.coverage());
             targets.add(target);
         }

@@ -16,11 +16,12 @@ import java.util.stream.IntStream;
 
 /**
  * The loss of {@link SoloHead}. It needs no matching: a patch belongs to the object that covers it. All patches learn objectness, those on
- * objects learn their class, and a random few of these learn their object's mask. Corrected objects weigh more than pseudo-labels.
+ * objects learn their class and their label's score, and a random few of these learn their object's mask. Corrected objects weigh more than pseudo-labels.
  */
 public final class SoloLoss {
     private static final double OBJECTNESS_WEIGHT = 10;
     private static final double CLASS_WEIGHT = 1;
+    private static final double QUALITY_WEIGHT = 2;
 
     /** How many pseudo-labels a corrected object outweighs. */
     static final float CORRECTED_WEIGHT = 4;
@@ -45,6 +46,8 @@ public final class SoloLoss {
     private final int pixels;
     private final float[] objectness;
     private final float[] patchWeights;
+    private final float[] quality;
+    private final float[] qualityWeights;
 
     /** (B, P, classes): the weight of a patch at its class. */
     private final float[] classWeights;
@@ -64,6 +67,8 @@ public final class SoloLoss {
         objectness = new float[batch * patches];
         patchWeights = new float[batch * patches];
         Arrays.fill(patchWeights, 1);
+        quality = new float[batch * patches];
+        qualityWeights = new float[batch * patches];
         classWeights = new float[batch * patches * classCount];
         chosen = new long[batch * MASKS];
         masks = new float[batch * MASKS * pixels];
@@ -94,6 +99,8 @@ public final class SoloLoss {
                 int at = image * patches + patch;
                 objectness[at] = 1;
                 patchWeights[at] = weight(target) * Math.max(1, Math.min(HEAVIEST, LEAST_PATCHES / on.length));
+                quality[at] = (float) target.score();
+                qualityWeights[at] = weight(target) / on.length;
                 classWeights[at * classCount + target.category()] += weight(target) / on.length;
             }
             objectCount++;
@@ -113,7 +120,7 @@ public final class SoloLoss {
     }
 
     private static float weight(Target target) {
-        return target.corrected() ? CORRECTED_WEIGHT : 1;
+        return target.score() >= 1 ? CORRECTED_WEIGHT : 1;
     }
 
     private int[] patchesOn(Target target) {
@@ -131,8 +138,11 @@ public final class SoloLoss {
         NDManager manager = output.kernels().getManager();
         Shape perPatch = new Shape(batch, patches, 1);
         NDArray found = SetLoss.crossEntropy(output.objectness(), EngineArrays.create(manager, objectness, perPatch));
+        NDArray rated = SetLoss.crossEntropy(output.quality(), EngineArrays.create(manager, quality, perPatch));
+        int objects = Math.max(1, objectCount);
         NDArray classes = weighted(found, patchWeights, OBJECTNESS_WEIGHT / (batch * patches))
-                .sub(weighted(output.classes().logSoftmax(2), classWeights, CLASS_WEIGHT / Math.max(1, objectCount)));
+                .add(weighted(rated, qualityWeights, QUALITY_WEIGHT / objects))
+                .sub(weighted(output.classes().logSoftmax(2), classWeights, CLASS_WEIGHT / objects));
 
         long kernel = output.kernels().getShape().get(2);
         NDArray rows =

@@ -54,11 +54,12 @@ class SoloExportTest {
             OnnxGraph graph = new OnnxGraph("head");
             SoloHead.Output<Value> exported = head.export(graph.constant(images), graph.constant(tokens));
             graph.output("objectness", exported.objectness(), 2, 8, 1);
+            graph.output("quality", exported.quality(), 2, 8, 1);
             graph.output("classes", exported.classes(), 2, 8, 3);
             graph.output("kernels", exported.kernels(), 2, 8, "kernel");
             graph.output("features", exported.features(), 2, "kernel", 8, 16);
-            List<NDArray> expected =
-                    List.of(trained.objectness(), trained.classes(), trained.kernels(), trained.features());
+            List<NDArray> expected = List.of(
+                    trained.objectness(), trained.quality(), trained.classes(), trained.kernels(), trained.features());
             List<Tensor> found = run(graph);
             for (int i = 0; i < expected.size(); i++) {
                 assertThat(found.get(i).values())
@@ -77,7 +78,8 @@ class SoloExportTest {
         OnnxGraph graph = new OnnxGraph("suppression");
         MaskNms.Instances found = MaskNms.export(
                 new SoloHead.Output<>(
-                        graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {2, 3, 1, 0})),
+                        graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {2, 3, 1, 20})),
+                        graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {20, 20, 20, 0})),
                         graph.constant(new Tensor(new long[] {1, 4, 2}, new float[] {20, 0, 0, 20, 20, 0, 20, 0})),
                         graph.constant(new Tensor(
                                 new long[] {1, 4, 3}, new float[] {1, 1, -1, 1, 1, -1, 1, -1, -1, -1, -1, 1})),

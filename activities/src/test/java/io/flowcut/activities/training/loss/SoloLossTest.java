@@ -21,6 +21,7 @@ class SoloLossTest {
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             SoloHead.Output<NDArray> output = new SoloHead.Output<>(
                     manager.create(new float[] {objectness, -30}, new Shape(1, 2, 1)),
+                    manager.zeros(new Shape(1, 2, 1)),
                     manager.zeros(new Shape(1, 2, 2)),
                     manager.zeros(new Shape(1, 2, 3)),
                     manager.ones(new Shape(1, 3, 4, 8)));
@@ -34,7 +35,7 @@ class SoloLossTest {
     private static Target inFirstPatch(int covered, boolean corrected) {
         byte[] coverage = new byte[32];
         coverage[0] = (byte) covered;
-        return new Target(1, corrected, coverage);
+        return new Target(1, corrected ? 1 : 0.9, coverage);
     }
 
     @Test
