@@ -240,7 +240,18 @@ public final class OnnxGraph {
         }
 
         public Value toFloat() {
-            return apply("Cast", Map.of("to", TensorProto.DataType.FLOAT.getNumber()));
+            return cast(TensorProto.DataType.FLOAT);
+        }
+
+        /** The matrix product of two tensors of small whole numbers, such as masks. On a CPU it is several times as fast in bytes. */
+        public Value integerProduct(Value other) {
+            return cast(TensorProto.DataType.UINT8)
+                    .apply("MatMulInteger", other.cast(TensorProto.DataType.INT8))
+                    .toFloat();
+        }
+
+        private Value cast(TensorProto.DataType type) {
+            return apply("Cast", Map.of("to", type.getNumber()));
         }
 
         /** A length of 0 stays what it is, as that of a batch does. */

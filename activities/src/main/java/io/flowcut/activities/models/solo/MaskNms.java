@@ -45,7 +45,7 @@ final class MaskNms {
                 .mul(head.quality().apply("Sigmoid"))
                 .mul(maskness);
 
-        Value shared = inside.matMul(inside.transpose(0, 2, 1));
+        Value shared = inside.integerProduct(inside.transpose(0, 2, 1));
         Value unions = areas.add(areas.transpose(0, 2, 1)).sub(shared);
         Value votes = shared.greater(unions.mul(graph.constant(SAME))).mul(scores.transpose(0, 2, 1));
         Value suppressed = scores.transpose(0, 2, 1)
