@@ -76,7 +76,7 @@ def main():
         figures = []
         for seed in range(options.seeds):
             model, predicted, figure = (out / f"{data}-{seed}-{name}" for name in ("model", "predicted", "figures.json"))
-            flowcut("train", "--data", out / data, "--out", model, "-q",
+            flowcut("train", "--preset", "tiny", "--data", out / data, "--out", model, "-q",
                     "--set", f"training.steps={options.steps}", "--set", f"training.seed={seed}")
             flowcut("predict", out / "test" / "frames", "--model", model / "model", "--out", predicted, "-q")
             flowcut("evaluate", "ytvis", "--gt", out / "test" / "annotations.json", "--pred", predicted / "annotations.json",

@@ -11,8 +11,8 @@ import picocli.CommandLine.Option;
         description = {
             "Run inference on videos with a trained model.",
             "",
-            "The model sees overlapping clips, and the instances that it finds in them are joined"
-                    + " into tracks. Writes what flowcut label"
+            "The instances that the model finds in each frame are joined"
+                    + " into tracks, with classes if it learned some. Writes what flowcut label"
                     + " writes: annotations.json, segments.json, masks/VIDEO/FRAME.png, run.json and report.html, with"
                     + " labelledBy \"model\". It resumes and reuses as flowcut label does. It is flowcut label with"
                     + " --set prediction.model=MODEL, and flowcut submit takes that setting as well.",
