@@ -7,9 +7,10 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("prediction")
 public record PredictionConfig(
         @Setting(
-                value = "trained model to run inference with: a folder that training wrote, s3://bucket/prefix, a name in"
-                        + " the model cache, or models:/NAME@ALIAS or models:/NAME/VERSION in MLflow's registry; empty ="
-                        + " none, and features.model decides how instances are found",
+                value =
+                        "trained model to run inference with: a folder that training wrote, s3://bucket/prefix, a name in"
+                                + " the model cache, or models:/NAME@ALIAS or models:/NAME/VERSION in MLflow's registry; empty ="
+                                + " none, and features.model decides how instances are found",
                 pattern = "|[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
         String model,
 
