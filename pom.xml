@@ -355,6 +355,10 @@
             <systemPropertyVariables>
               <flowcut.shared>${flowcut.shared}</flowcut.shared>
             </systemPropertyVariables>
+            <environmentVariables>
+              <!-- As in the launcher: PyTorch's waiting threads would spin on the cores that the other fork needs. -->
+              <OMP_WAIT_POLICY>PASSIVE</OMP_WAIT_POLICY>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>

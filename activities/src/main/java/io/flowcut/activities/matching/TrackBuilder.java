@@ -35,6 +35,7 @@ public final class TrackBuilder {
 
     private final MatchingConfig config;
     private final int power;
+    private final boolean joinsParts;
     private final List<Tracklet> tracklets = new ArrayList<>();
     /** The tracklets that go on, with where they are, or are expected. */
     private final Map<Tracklet, GridMask> live = new LinkedHashMap<>();
@@ -49,10 +50,11 @@ public final class TrackBuilder {
      * @param config masks of a score that is too low for it are left out by the caller
      */
     public TrackBuilder(MatchingConfig config) {
-        this(config, 1);
+        this(config, 1, true);
     }
 
-    private TrackBuilder(MatchingConfig config, int power) {
+    private TrackBuilder(MatchingConfig config, int power, boolean joinsParts) {
+        this.joinsParts = joinsParts && config.relinkGap() > 0;
         this.config = config;
         this.power = power;
     }
@@ -62,7 +64,14 @@ public final class TrackBuilder {
      * more than 0.5 of it, so its square is closer to the IoU.
      */
     public static TrackBuilder of(PipelineConfig method, MatchingConfig config) {
-        return new TrackBuilder(config, method.objectsByNetwork() ? 1 : 2);
+        return method.prediction().named()
+                ? ofModel(config)
+                : new TrackBuilder(config, method.objectsByNetwork() ? 1 : 2, true);
+    }
+
+    /** For the masks of a trained model. It has learned what belongs to one object, so two of its instances are never joined as parts. */
+    public static TrackBuilder ofModel(MatchingConfig config) {
+        return new TrackBuilder(config, 1, false);
     }
 
     /**
@@ -151,7 +160,7 @@ public final class TrackBuilder {
     public List<Track> finish() {
         int fewest = Math.min(config.minTrackFrames(), Math.max(1, frames / 2));
         List<Tracklet> linked = new TrackletLinker(config, camera).link(tracklets);
-        List<Tracklet> best = (config.relinkGap() > 0 ? joinParts(linked) : linked)
+        List<Tracklet> best = (joinsParts ? joinParts(linked) : linked)
                 .stream()
                         .filter(one -> one.seen() >= fewest && one.score(power) >= config.minTrackScore())
                         .sorted(Comparator.comparingDouble((Tracklet one) -> one.score(power))

@@ -29,7 +29,7 @@ import java.util.Optional;
 public final class VideoMatching {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 14;
+    public static final int VERSION = 15;
 
     /** What is added to the key for each artifact. */
     private static final String CHUNKS = ".chunks";

@@ -154,7 +154,7 @@ record FrameModel(String digest, int height, int width, List<String> classes, Ne
     @Override
     public List<Track> tracks(ClipFrames clip, int maskWidth, int maskHeight, double minScore) {
         int size = 3 * width * height;
-        TrackBuilder tracks = new TrackBuilder(ALL_TRACKS);
+        TrackBuilder tracks = TrackBuilder.ofModel(ALL_TRACKS);
         for (int t = 0; t < clip.rgb().length / size; t++) {
             RgbImage frame = new RgbImage(width, height, Arrays.copyOfRange(clip.rgb(), t * size, (t + 1) * size));
             List<FrameMask> masks = predict(List.of(frame), minScore).get(0).masks().stream()

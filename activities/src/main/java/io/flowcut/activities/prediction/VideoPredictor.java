@@ -49,7 +49,7 @@ public final class VideoPredictor {
     private <I> VideoTracks process(VideoInfo video, FrameStep<I> step, FrameSource frames, Runnable alive) {
         MaskRefiner refiner = new MaskRefiner(
                 model instanceof FrameModel ? MaskRefiner.forFineMasks(CrfConfig.DEFAULT) : CrfConfig.DEFAULT);
-        TrackBuilder tracks = new TrackBuilder(MatchingConfig.DEFAULT);
+        TrackBuilder tracks = TrackBuilder.ofModel(MatchingConfig.DEFAULT);
         for (int first = 0; first < video.frames(); first += config.batch()) {
             List<I> inputs = new ArrayList<>();
             for (int t = first; t < Math.min(video.frames(), first + config.batch()); t++) {

@@ -152,6 +152,19 @@ class TrackBuilderTest {
     }
 
     @Test
+    void instancesOfATrainedModelAreNotJoinedAsParts() {
+        TrackBuilder builder = TrackBuilder.ofModel(MatchingConfig.DEFAULT);
+        for (int t = 0; t < 14; t++) {
+            builder.add(
+                    t < 3
+                            ? Scene.frame(t, Scene.box(30, 20), Scene.box(50, 20))
+                            : Scene.frame(t, Scene.box(30, 20, 40, 16)),
+                    still(t));
+        }
+        assertThat(builder.finish()).hasSize(2);
+    }
+
+    @Test
     void keepsOneIdentityForWhatPassesBehindAPost() {
         // 40 pixels long and 3 a frame fast; the post covers the columns from 55 to 64.
         IntFunction<FrameMasks> masks = t -> {
