@@ -159,7 +159,7 @@ class TrackBuilderTest {
                     t < 3
                             ? Scene.frame(t, Scene.box(30, 20), Scene.box(50, 20))
                             : Scene.frame(t, Scene.box(30, 20, 40, 16)),
-                    still(t));
+                    Scene.withCamera(still(t)));
         }
         assertThat(builder.finish()).hasSize(2);
     }
