@@ -7,6 +7,7 @@ import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.runtime.Placement;
+import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
@@ -30,6 +31,9 @@ public final class TrainedModels {
     private final ObjectnessNetwork objectness;
     private final Storage storage;
     private final Map<String, Loaded> loaded = new HashMap<>();
+
+    /** By the state of a model's files. Every activity asks, also on workers that never load the model. */
+    private final Map<List<FileSystem.Entry>, Summary> summaries = new HashMap<>();
 
     /**
      * @param runtime unloads the models when it is closed
@@ -106,9 +110,11 @@ public final class TrainedModels {
         if (known != null) {
             return known.summary();
         }
-        try (WorkFolder work = new WorkFolder()) {
-            return summary(name, folder(name, work.path()));
-        }
+        return summaries.computeIfAbsent(files(name, place(name)), any -> {
+            try (WorkFolder work = new WorkFolder()) {
+                return summary(name, folder(name, work.path()));
+            }
+        });
     }
 
     /**
@@ -118,15 +124,19 @@ public final class TrainedModels {
      * @throws FlowCutException of type MissingModel when it is not
      */
     public String check(String name) {
-        return files(name, place(name)).contains(ModelDescription.GRAPH) ? Engines.ONNX_RUNTIME : Engines.PYTORCH;
+        return isGraph(files(name, place(name))) ? Engines.ONNX_RUNTIME : Engines.PYTORCH;
     }
 
     /** The folder with the files of a model; what has none is copied into the given one. */
     private Path folder(String name, Path work) {
         Location place = place(name);
         if (place.path().isEmpty()) {
-            files(name, place)
-                    .forEach(file -> storage.files().copy(place.resolve(file), Location.of(work.resolve(file))));
+            for (FileSystem.Entry file : files(name, place)) {
+                storage.files()
+                        .copy(
+                                file.location(),
+                                Location.of(work.resolve(file.location().name())));
+            }
         }
         return place.path().orElse(work);
     }
@@ -141,30 +151,38 @@ public final class TrainedModels {
         }
     }
 
-    /** The files that inference needs, which are there. */
-    private List<String> files(String name, Location place) {
-        boolean graph =
-                storage.files().stat(place.resolve(ModelDescription.GRAPH)).isPresent();
-        List<String> files = List.of(ModelDescription.FILE, graph ? ModelDescription.GRAPH : ModelDescription.WEIGHTS);
-        for (String file : files) {
-            if (storage.files().stat(place.resolve(file)).isEmpty()) {
-                throw missing(name, "no " + file + " in " + place + "; expected a model that flowcut train wrote");
-            }
-        }
-        return files;
+    /** The files that inference needs. */
+    private List<FileSystem.Entry> files(String name, Location place) {
+        return List.of(
+                file(name, place, ModelDescription.FILE),
+                storage.files()
+                        .stat(place.resolve(ModelDescription.GRAPH))
+                        .orElseGet(() -> file(name, place, ModelDescription.WEIGHTS)));
+    }
+
+    private FileSystem.Entry file(String name, Location place, String file) {
+        return storage.files()
+                .stat(place.resolve(file))
+                .orElseThrow(() ->
+                        missing(name, "no " + file + " in " + place + "; expected a model that flowcut train wrote"));
+    }
+
+    private static boolean isGraph(List<FileSystem.Entry> files) {
+        return files.stream().anyMatch(file -> file.location().name().equals(ModelDescription.GRAPH));
     }
 
     private Summary summary(String name, Path folder) {
-        List<String> files = files(name, Location.of(folder));
+        List<FileSystem.Entry> files = files(name, Location.of(folder));
         Sha256 digest = new Sha256();
-        for (String file : files) {
+        for (FileSystem.Entry entry : files) {
+            Path file = folder.resolve(entry.location().name());
             try {
-                digest.bytes(Sha256.of(folder.resolve(file)).getBytes(StandardCharsets.US_ASCII));
+                digest.bytes(Sha256.of(file).getBytes(StandardCharsets.US_ASCII));
             } catch (IOException e) {
-                throw missing(name, folder.resolve(file) + " cannot be read: " + e.getMessage());
+                throw missing(name, file + " cannot be read: " + e.getMessage());
             }
         }
-        boolean graph = files.contains(ModelDescription.GRAPH);
+        boolean graph = isGraph(files);
         List<String> classes = graph ? ModelDescription.read(folder).classes() : List.of();
         return new Summary(digest.hex(), graph, classes.equals(List.of(ClassNames.NONE)) ? List.of() : classes);
     }

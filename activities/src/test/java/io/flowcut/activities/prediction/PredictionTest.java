@@ -138,7 +138,10 @@ class PredictionTest {
             assertThat(models.open(config.model()).digest()).isEqualTo(byName.digest());
             assertThat(models.open(folder.resolve("model").toUri().toString()).digest())
                     .isEqualTo(byName.digest());
+            TrainedModels looking = models(runtime);
+            assertThat(looking.summary("mine")).isSameAs(looking.summary("mine"));
             Files.writeString(named.resolve("model.safetensors"), "other weights");
+            assertThat(looking.summary("mine").digest()).isNotEqualTo(byName.digest());
             assertThat(models(runtime).open("mine").digest()).isNotEqualTo(byName.digest());
             for (String missing : List.of("nobody", folder.resolve("video0").toString())) {
                 assertThatThrownBy(() -> models.check(missing))

@@ -2,7 +2,9 @@ package io.flowcut.activities.training.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
+import ai.djl.ndarray.types.DataType;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
@@ -41,6 +43,7 @@ import io.flowcut.workflows.config.TrainingConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -57,6 +60,7 @@ class SoloTrainingTest {
 
     private final Storage storage = Storage.local(new MemoryStore());
     private RedBoxes boxes;
+    private DataType type = DataType.FLOAT32;
 
     @BeforeEach
     void write() throws IOException {
@@ -78,7 +82,8 @@ class SoloTrainingTest {
                                 clips,
                                 encoder,
                                 new Scratch(folder.resolve(scratch), 1 << 28, StorageListener.NONE)),
-                        ComputeDevice.CPU)) {
+                        ComputeDevice.CPU,
+                        type)) {
             work.accept(session);
         }
     }
@@ -143,6 +148,16 @@ class SoloTrainingTest {
         });
         assertThat(Arrays.equals(bytes("whole/model.onnx"), bytes("resumed/model.onnx")))
                 .isTrue();
+    }
+
+    @Test
+    void halfPrecisionGivesAboutTheSameLoss() {
+        List<Double> losses = new ArrayList<>();
+        for (DataType each : List.of(DataType.FLOAT32, DataType.FLOAT16)) {
+            type = each;
+            train(1, "scratch", session -> losses.add(session.advance().loss()));
+        }
+        assertThat(losses.get(1)).isNotEqualTo(losses.get(0)).isCloseTo(losses.get(0), within(0.1));
     }
 
     private byte[] bytes(String file) {
