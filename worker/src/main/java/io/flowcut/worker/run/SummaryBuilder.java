@@ -165,13 +165,14 @@ final class SummaryBuilder {
                 .toList();
     }
 
-    /** Adds the time in which no step ran: start, scheduling and publishing. Several workers may have taken more time than the run. */
+    /**
+     * Adds the time in which no step ran: start, scheduling and publishing. It is 0 where several workers took more time than the run; the
+     * row is always there, so that the rows of a summary do not depend on timing.
+     */
     private static List<Step> withRest(List<Step> steps, double seconds) {
         double rest = seconds - steps.stream().mapToDouble(Step::seconds).sum();
-        return rest > 0
-                ? Stream.concat(steps.stream(), Stream.of(new Step("other", 0, 0, rest)))
-                        .toList()
-                : steps;
+        return Stream.concat(steps.stream(), Stream.of(new Step("other", 0, 0, Math.max(0, rest))))
+                .toList();
     }
 
     private static String inputsDigest(Iterable<VideoResult> labelled) {
