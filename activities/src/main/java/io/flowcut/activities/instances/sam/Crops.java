@@ -5,7 +5,7 @@ import io.flowcut.activities.models.sam2.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Chooses the crops of a shot. To see one takes SAM longest, so objects near each other share theirs. Not thread-safe. */
+/** Chooses the crops of a shot. To see one takes SAM longest, so objects near each other share theirs. Thread-safe. */
 final class Crops {
     /** What is seen at each side of an object, in units of its longer side; and at least, in a crop that was chosen for another. */
     private static final double MARGIN = 0.3;
@@ -26,7 +26,7 @@ final class Crops {
     }
 
     /** A crop of an object. */
-    Crop of(int frame, Box object) {
+    synchronized Crop of(int frame, Box object) {
         Box least = around(object, LEAST_MARGIN);
         for (Crop crop : chosen) {
             if (crop.frame() == frame && crop.box().with(least).equals(crop.box()) && isClose(crop, object)) {
@@ -44,7 +44,7 @@ final class Crops {
     }
 
     /** Prepares one crop for several objects of a frame, as far as each of them is still seen closely enough in it. */
-    void share(int frame, List<Box> objects) {
+    synchronized void share(int frame, List<Box> objects) {
         List<Box> group = new ArrayList<>();
         for (Box object : objects) {
             group.add(object);

@@ -89,8 +89,10 @@ final class ObjectTracker {
                 // The crop was chosen for the prompt, which may be a small piece of the object.
                 object.add(search.find(crops.of(first.frame(), first.mask().box()), first, List.of()));
             }
-            follow(object, keys.tailSet(object.seed().frame(), false), prompts);
-            follow(object, keys.headSet(object.seed().frame(), false).descendingSet(), prompts);
+            // The two directions share no frame, so neither sees what the other one does.
+            TwoAtOnce.run(
+                    () -> follow(object, keys.tailSet(first.frame(), false), prompts),
+                    () -> follow(object, keys.headSet(first.frame(), false).descendingSet(), prompts));
             if (!object.isPartOf(others)
                     && hasObjectness(frame -> object.at(frame).map(SamMask::mask))) {
                 found.add(new Found(object, score(object, prompts)));

@@ -31,7 +31,7 @@ final class ProposalVote {
     /** What the winner's logits are multiplied by, because SAM learned to track masks that leave no doubt. */
     private static final float SHARPER = 4;
 
-    private record Ballot(Proposal proposal, BitSet mask, double weight) {}
+    private record Ballot(Proposal proposal, BitSet mask, double quality, double weight) {}
 
     private final List<Ballot> ballots = new ArrayList<>();
     private final int promptArea;
@@ -54,33 +54,37 @@ final class ProposalVote {
         for (Proposal proposal : proposals) {
             BitSet mask = above(proposal, 0);
             double area = Math.max(1, mask.cardinality());
+            double quality = quality(proposal);
             double weight = votes
                     * (area >= largest ? 1 : PART_VOTES)
                     * proposal.score()
-                    * quality(proposal)
+                    * quality
                     * Math.sqrt(Math.min(1, area / promptArea))
                     * ramp(shared(mask, foreground) / area, LEAST_INSIDE, INSIDE);
             if (weight > 0) {
-                ballots.add(new Ballot(proposal, mask, weight));
+                ballots.add(new Ballot(proposal, mask, quality, weight));
             }
         }
     }
 
     /** The votes for a mask; about 1 when all prompts agree on it and SAM is sure. */
     double support(Proposal proposal) {
-        BitSet mask = above(proposal, 0);
+        return support(above(proposal, 0));
+    }
+
+    private double support(BitSet mask) {
         return ballots.stream().mapToDouble(ballot -> support(ballot, mask)).sum();
     }
 
     /** The proposal with most support, as the mean of the logits of its supporters; empty when none counts. */
     Optional<Proposal> winner() {
         return ballots.stream()
-                .max(Comparator.comparingDouble(one -> support(one.proposal()) * Math.sqrt(quality(one.proposal()))))
+                .max(Comparator.comparingDouble(one -> support(one.mask()) * Math.sqrt(one.quality())))
                 .map(this::mean);
     }
 
     private Proposal mean(Ballot winner) {
-        double all = support(winner.proposal());
+        double all = support(winner.mask());
         float[] mean = new float[winner.proposal().logits().length];
         for (Ballot ballot : ballots) {
             float share = (float) (SHARPER * support(ballot, winner.mask()) / all);

@@ -6,7 +6,7 @@ import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.sam2.Proposal;
 
-/** The mask that SAM predicts for an object in one frame. Not thread-safe. */
+/** The mask that SAM predicts for an object in one frame. Immutable. */
 final class SamMask {
     /** Logits count up to this: one sure answer is not to outweigh all others. */
     static final float SUREST = 8;
@@ -15,7 +15,6 @@ final class SamMask {
     private final Proposal proposal;
     private final Rle mask;
     private final int side;
-    private final BilinearSampler place;
 
     /**
      * @param proposal covers the crop
@@ -25,9 +24,9 @@ final class SamMask {
         this.crop = crop;
         this.proposal = proposal;
         side = (int) Math.round(Math.sqrt(proposal.logits().length));
-        place = new BilinearSampler(side, side);
+        BilinearSampler place = sampler();
         BinaryMask inside = BinaryMask.where(
-                width, height, crop.box(), pixel -> at(pixel % width, Math.floorDiv(pixel, width)) > 0);
+                width, height, crop.box(), pixel -> at(place, pixel % width, Math.floorDiv(pixel, width)) > 0);
         Specks.remove(inside);
         mask = Rle.encode(inside);
     }
@@ -53,8 +52,13 @@ final class SamMask {
         return mask.area() > 0;
     }
 
+    /** What one thread needs to ask {@link #at}. */
+    BilinearSampler sampler() {
+        return new BilinearSampler(side, side);
+    }
+
     /** How surely a place of the frame belongs to the object, as a logit. */
-    float at(float x, float y) {
+    float at(BilinearSampler place, float x, float y) {
         Box box = crop.box();
         float across = (x + 0.5f - box.left()) / box.width();
         float down = (y + 0.5f - box.top()) / box.height();

@@ -19,10 +19,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** Puts the questions about a shot to SAM 2.1. Not thread-safe. */
+/** Puts the questions about a shot to SAM 2.1. Thread-safe. */
 final class SamSegmenter implements Segmenter {
     /** Memory for the crops that are kept as SAM sees them, so that further objects need not encode them again. */
-    static final long KEPT_BYTES = 250L << 20;
+    static final long KEPT_BYTES = 190L << 20;
 
     /** Bytes of an encoded crop for each of its pixels. */
     private static final long BYTES_PER_PIXEL = 16;

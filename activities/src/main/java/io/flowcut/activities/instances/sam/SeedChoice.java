@@ -48,9 +48,9 @@ final class SeedChoice {
      * @param others objects that are tracked already
      */
     Optional<Seed> process(PromptTrack prompt, IntFunction<Rle> foreground, List<TrackedObject> others) {
-        List<Probe> probes = frames(prompt, others.isEmpty() ? PROBES : FEWER_PROBES).stream()
-                .map(mask -> probe(mask, foreground.apply(mask.frame())))
-                .toList();
+        List<Probe> probes = TwoAtOnce.map(
+                frames(prompt, others.isEmpty() ? PROBES : FEWER_PROBES),
+                mask -> probe(mask, foreground.apply(mask.frame())));
         List<Seed> winners = new ArrayList<>();
         for (Probe probe : probes) {
             probe.vote()
@@ -99,13 +99,12 @@ final class SeedChoice {
     }
 
     private double support(SamMask seed, List<Probe> probes) {
-        double sum = 0;
-        for (Probe probe : probes) {
+        List<Double> supports = TwoAtOnce.map(probes, probe -> {
             Proposal found = probe.crop().equals(seed.crop())
                     ? seed.proposal()
                     : segmenter.follow(probe.crop(), seed, List.of());
-            sum += found.presence() > 0 ? found.score() * probe.vote().support(found) : 0;
-        }
-        return sum / probes.size();
+            return found.presence() > 0 ? found.score() * probe.vote().support(found) : 0;
+        });
+        return supports.stream().reduce(0.0, Double::sum) / probes.size();
     }
 }

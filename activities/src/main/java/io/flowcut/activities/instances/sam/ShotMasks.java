@@ -6,9 +6,13 @@ import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.config.MatchingConfig;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The masks of a shot by SAM: objects are {@linkplain ObjectTracker followed} through key frames and carried through the
@@ -49,23 +53,45 @@ final class ShotMasks {
                             .toList())
                     .toList();
         }
+        return carry(objects);
+    }
+
+    /** While SAM draws in one span, another thread counts the votes of the one before, and estimates the flow of the next. */
+    private List<List<FrameMask>> carry(List<ObjectTracker.Found> objects) {
         List<List<FrameMask>> frames = new ArrayList<>();
-        int allowed = 0;
+        Deque<List<MaskVote.Claim>> uncounted = new ArrayDeque<>();
+        Runnable count = () -> {
+            while (!uncounted.isEmpty()) {
+                frames.add(masks(objects, uncounted.remove(), frames.size()));
+            }
+        };
+        AtomicReference<Span> next = new AtomicReference<>(span(0));
+        AtomicInteger allowed = new AtomicInteger();
         for (int first : follower.keyFrames()) {
-            int last = Objects.requireNonNullElse(follower.keyFrames().higher(first), first);
-            Span span = new Span(shot.pictures(), first, last, flow);
-            allowed += MASKS_A_SPAN;
-            allowed -= span.fill(objects, follower, allowed);
-            for (int frame = first; frame < Math.max(last, first + 1); frame++) {
-                frames.add(masks(objects, span, frame));
+            Span span = Objects.requireNonNull(next.get());
+            TwoAtOnce.run(
+                    () -> allowed.addAndGet(-span.fill(objects, follower, allowed.addAndGet(MASKS_A_SPAN))), () -> {
+                        count.run();
+                        next.set(span(span.last()));
+                    });
+            for (int t = first; t < Math.max(span.last(), first + 1); t++) {
+                int frame = t;
+                uncounted.add(objects.stream()
+                        .map(found -> span.claim(found.object(), frame))
+                        .toList());
             }
         }
+        count.run();
         return frames;
     }
 
-    private List<FrameMask> masks(List<ObjectTracker.Found> objects, Span span, int frame) {
-        List<Rle> voted = MaskVote.on(
-                objects.stream().map(found -> span.claim(found.object(), frame)).toList(), width, height);
+    private Span span(int first) {
+        int last = Objects.requireNonNullElse(follower.keyFrames().higher(first), first);
+        return new Span(shot.pictures(), first, last, flow);
+    }
+
+    private List<FrameMask> masks(List<ObjectTracker.Found> objects, List<MaskVote.Claim> claims, int frame) {
+        List<Rle> voted = MaskVote.on(claims, width, height);
         List<FrameMask> masks = new ArrayList<>();
         for (int i = 0; i < voted.size(); i++) {
             Rle outline = voted.get(i);

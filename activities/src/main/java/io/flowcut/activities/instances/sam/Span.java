@@ -49,6 +49,10 @@ final class Span {
         }
     }
 
+    int last() {
+        return last;
+    }
+
     /** Two frames between which an object is not drawn. */
     private record Gap(ObjectTracker.Found found, int from, int to, double gain) {}
 

@@ -4,13 +4,13 @@ import io.flowcut.activities.mask.Rle;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
-/** An object that SAM follows through a shot. Not thread-safe. */
+/** An object that SAM follows through a shot. Thread-safe. */
 final class TrackedObject {
     private final PromptTrack prompt;
     private final SamMask seed;
-    private final NavigableMap<Integer, SamMask> masks = new TreeMap<>();
+    private final NavigableMap<Integer, SamMask> masks = new ConcurrentSkipListMap<>();
 
     /** @param seed the mask that says which object it is */
     TrackedObject(PromptTrack prompt, SamMask seed) {

@@ -19,10 +19,12 @@ final class WarpedMask {
     private final float across;
     private final float down;
     private final BilinearSampler place;
+    private final BilinearSampler inLogits;
 
     /** @param way from the frame that it speaks of to that of the mask, at any size */
     WarpedMask(SamMask drawn, Way way, float weight) {
         this.drawn = drawn;
+        inLogits = drawn.sampler();
         this.way = way;
         this.weight = weight;
         width = drawn.mask().width();
@@ -42,6 +44,7 @@ final class WarpedMask {
         place.moveTo((column + 0.5f) * across - 0.5f, (row + 0.5f) * down - 0.5f);
         float[] vectors = way.flow().vectors();
         float logit = drawn.at(
+                inLogits,
                 Math.max(0, Math.min(width - 1, column + place.value(vectors, 2, 0) / across)),
                 Math.max(0, Math.min(height - 1, row + place.value(vectors, 2, 1) / down)));
         return weight * logit * Math.max(logit < 0 ? LEAST_TRUST : 0, place.value(way.trust(), 1, 0));

@@ -10,7 +10,20 @@ import ai.djl.ndarray.NDArray;
 public final class Attention {
     private static final TorchFunction ATTENTION = new TorchFunction("attention");
 
+    /** Comparisons up to which holding them all in bfloat16 is faster; PyTorch's own attention gains nothing by that type. */
+    private static final long MOST_HELD = 1 << 22;
+
     private Attention() {}
+
+    /** The same as the other one, in bfloat16 where the pass allows it. Values may have fewer channels than keys. */
+    public static NDArray attend(Pass pass, NDArray queries, NDArray keys, NDArray values) {
+        long comparisons =
+                queries.size() / queries.getShape().tail() * keys.getShape().get(2);
+        if (pass.usesBfloat16() && comparisons <= MOST_HELD) {
+            return Bfloat16.attention(queries, keys, values);
+        }
+        return attend(queries, keys, values);
+    }
 
     /** Queries (B, N, Q, D), keys and values (B, N, K, D) to (B, N, Q, D). PyTorch holds all comparisons of fewer dimensions. */
     public static NDArray attend(NDArray queries, NDArray keys, NDArray values) {

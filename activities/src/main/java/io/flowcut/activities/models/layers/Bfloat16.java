@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 final class Bfloat16 {
     private static final Logger log = LoggerFactory.getLogger(Bfloat16.class);
     private static final TorchFunction LINEAR = new TorchFunction("bfloat16");
+    private static final TorchFunction ATTENTION = new TorchFunction("bfloat16-attention");
     private static final boolean FAST = cpuHasIt();
 
     private Bfloat16() {}
@@ -24,6 +25,11 @@ final class Bfloat16 {
     /** A linear layer, with arguments and result in FLOAT32. */
     static NDArray linear(NDArray input, NDArray weight, NDArray bias) {
         return LINEAR.apply(input, weight, bias);
+    }
+
+    /** Attention that holds all comparisons, with arguments and result in FLOAT32. */
+    static NDArray attention(NDArray queries, NDArray keys, NDArray values) {
+        return ATTENTION.apply(queries, keys, values);
     }
 
     private static boolean cpuHasIt() {

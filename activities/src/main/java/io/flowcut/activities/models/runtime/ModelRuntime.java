@@ -29,11 +29,16 @@ public final class ModelRuntime implements AutoCloseable {
      * second call beside it would only make both wait, and every thread that calls an engine would get threads and
      * buffers of its own there. Callers meanwhile decode, cut and refine.
      */
-    private final ExecutorService inference = Executors.newSingleThreadExecutor(work -> {
+    private final ExecutorService inference = Executors.newSingleThreadExecutor(ModelRuntime::inferenceThread);
+
+    /** The exception on a CPU. SAM's operations are small, and the engine's threads wait for each other nearly half of the time. */
+    private final ExecutorService twoCalls = Executors.newFixedThreadPool(2, ModelRuntime::inferenceThread);
+
+    private static Thread inferenceThread(Runnable work) {
         Thread thread = new Thread(work, "flowcut-inference");
         thread.setDaemon(true);
         return thread;
-    });
+    }
 
     private static final class Shared {
         final Network<?> network;
@@ -80,8 +85,9 @@ public final class ModelRuntime implements AutoCloseable {
             folder.checkDigest();
             return loader.apply(folder, placement);
         };
+        ExecutorService onCpu = kind == ModelCard.Kind.OUTLINE ? twoCalls : inference;
         Shared shared = acquire(
-                folder, () -> create(folder.path().toString(), folder.engine().djlName(), checked));
+                folder, () -> create(folder.path().toString(), folder.engine().djlName(), checked, onCpu));
         @SuppressWarnings("unchecked") // A folder has one kind, and a kind has one loader.
         Network<N> network = (Network<N>) shared.network;
         return new Model<>(folder, network, engines.threads(), () -> release(shared));
@@ -94,7 +100,7 @@ public final class ModelRuntime implements AutoCloseable {
      * @param engine {@link Engines#PYTORCH} or {@link Engines#ONNX_RUNTIME}
      */
     public <N extends AutoCloseable> Network<N> network(String name, String engine, Function<Placement, N> loader) {
-        return keep(create(name, engine, loader));
+        return keep(create(name, engine, loader, inference));
     }
 
     /**
@@ -119,8 +125,10 @@ public final class ModelRuntime implements AutoCloseable {
                 device -> device.isGpu() ? inference : Runnable::run));
     }
 
-    private <N extends AutoCloseable> Network<N> create(String name, String engine, Function<Placement, N> loader) {
-        return new Network<>(name, () -> placement(engine, engines.threads()), loader, device -> inference);
+    private <N extends AutoCloseable> Network<N> create(
+            String name, String engine, Function<Placement, N> loader, ExecutorService onCpu) {
+        return new Network<>(
+                name, () -> placement(engine, engines.threads()), loader, device -> device.isGpu() ? inference : onCpu);
     }
 
     private Placement placement(String engine, int threads) {
@@ -194,5 +202,6 @@ public final class ModelRuntime implements AutoCloseable {
         cached.values().forEach(shared -> shared.network.close());
         resident.forEach(Network::close);
         inference.shutdown();
+        twoCalls.shutdown();
     }
 }

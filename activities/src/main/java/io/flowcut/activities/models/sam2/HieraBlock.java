@@ -78,6 +78,7 @@ final class HieraBlock extends Layer {
         NDArray queries = pool(all.get(":, :, :" + out));
         long asking = form.halves ? window / 2 : window;
         NDArray seen = Attention.attend(
+                pass,
                 windows(queries, asking),
                 windows(all.get(":, :, " + out + ":" + 2 * out), window),
                 windows(all.get(":, :, " + 2 * out + ":"), window));

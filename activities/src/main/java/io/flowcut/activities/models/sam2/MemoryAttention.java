@@ -4,6 +4,7 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.Attention;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Dense;
@@ -59,22 +60,24 @@ final class MemoryAttention extends Layer {
         private final Dense keys;
         private final Dense values;
         private final Dense output;
-        private final double scale;
 
         Head(int width, int seen) {
             queries = part("q_proj", Perceptron.dense(width, width));
             keys = part("k_proj", Perceptron.dense(seen, width));
             values = part("v_proj", Perceptron.dense(seen, width));
             output = part("o_proj", Perceptron.dense(width, width));
-            scale = 1 / Math.sqrt(width);
         }
 
         NDArray apply(Pass pass, NDArray tokens, Turn turn, Seen seen) {
-            NDArray asked = EngineArrays.scale(turn.apply(queries.applyToMany(pass, tokens)), scale);
+            NDArray asked = turn.apply(queries.applyToMany(pass, tokens));
             NDArray compared = pass.apart(seen.keys(), (part, x) -> seen.turn().apply(keys.applyToMany(part, x)));
-            NDArray shares = asked.matMul(compared.transpose()).softmax(1);
             // Shares add up to 1, so values may be mixed before they are widened, for a quarter of the work.
-            return output.applyToMany(pass, values.applyToMany(pass, shares.matMul(seen.values())));
+            NDArray mixed = Attention.attend(pass, oneHead(asked), oneHead(compared), oneHead(seen.values()));
+            return output.applyToMany(pass, values.applyToMany(pass, mixed.squeeze(new int[] {0, 1})));
+        }
+
+        private static NDArray oneHead(NDArray tokens) {
+            return tokens.reshape(new Shape(1, 1).addAll(tokens.getShape()));
         }
     }
 

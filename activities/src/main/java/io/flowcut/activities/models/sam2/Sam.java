@@ -15,7 +15,7 @@ import java.util.function.Function;
 
 /**
  * SAM 2.1 (Ravi et al., SAM 2: Segment Anything in Images and Videos, 2024): draws the outline of what points or a box mean,
- * and finds the same object in other images. Computed from the weights that its authors published. Not thread-safe.
+ * and finds the same object in other images. Computed from the weights that its authors published. Thread-safe.
  */
 public final class Sam implements AutoCloseable {
     private static final Prompt NO_PROMPT = new Prompt(new float[0], new int[0]);
@@ -68,9 +68,9 @@ public final class Sam implements AutoCloseable {
     }
 
     private static int side(JsonNode config) {
-        // All sizes were trained at 1024. Tiny and small lose little at half of that, and the wider ones lose their
-        // lead.
-        return config.at("/vision_config/backbone_config/hidden_size").asInt() > SMALL_WIDTH ? 1024 : 512;
+        // All sizes were trained at 1024. Tiny and small lose little at 448, where their attention windows of 14
+        // tokens need no padding. The wider ones lose their lead.
+        return config.at("/vision_config/backbone_config/hidden_size").asInt() > SMALL_WIDTH ? 1024 : 448;
     }
 
     /** The height and width of the images that suit this size of the network. */

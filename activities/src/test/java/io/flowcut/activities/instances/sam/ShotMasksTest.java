@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,7 +35,7 @@ class ShotMasksTest {
     private static final Rle LEFT = rectangle(10, 30, 40, 70);
     private static final Rle RIGHT = rectangle(40, 30, 65, 70);
 
-    private final Set<Integer> looked = new TreeSet<>();
+    private final Set<Integer> looked = new ConcurrentSkipListSet<>();
     private final Map<Integer, FrameTokens> objectness = new TreeMap<>();
 
     @BeforeAll

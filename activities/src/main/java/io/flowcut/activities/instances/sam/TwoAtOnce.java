@@ -1,0 +1,54 @@
+package io.flowcut.activities.instances.sam;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/** Does two independent things at once, so that SAM has a second question while the answer to the first is worked on. */
+final class TwoAtOnce {
+    private static final Executor OWN_THREAD = work -> {
+        Thread thread = new Thread(work, "sam-beside");
+        thread.setDaemon(true);
+        thread.start();
+    };
+
+    private TwoAtOnce() {}
+
+    /** Returns when both have ended, also where one fails: they use what the caller closes next. */
+    static void run(Runnable one, Runnable other) {
+        CompletableFuture<Void> beside = CompletableFuture.runAsync(other, OWN_THREAD);
+        try {
+            one.run();
+        } finally {
+            // Its failure is thrown below, unless the first one has its own.
+            beside.exceptionally(failure -> null).join();
+        }
+        try {
+            beside.join();
+        } catch (CompletionException e) {
+            // As it was thrown, so that a stop or a lack of memory is known as such.
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+
+    /** What a function makes of each item, in their order. */
+    static <T, R> List<R> map(List<T> items, Function<T, R> function) {
+        Map<Integer, R> results = new ConcurrentSkipListMap<>();
+        AtomicInteger next = new AtomicInteger();
+        Runnable work = () -> {
+            for (int i = next.getAndIncrement(); i < items.size(); i = next.getAndIncrement()) {
+                results.put(i, function.apply(items.get(i)));
+            }
+        };
+        run(work, work);
+        return List.copyOf(results.values());
+    }
+}
