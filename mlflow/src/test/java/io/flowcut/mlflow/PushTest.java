@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import okhttp3.Credentials;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,6 +169,7 @@ class PushTest {
     }
 
     @Test
+    @Tag("slow")
     void aServerThatAcceptsAndSaysNothingEndsThePush() throws Exception {
         append("a.txt", "b.txt", "c.txt");
         try (ServerSocket mute = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
@@ -199,6 +201,7 @@ class PushTest {
     }
 
     @Test
+    @Tag("slow")
     void anArtifactThatIsNotAnsweredIsReportedAndTheRestGoesOn() throws Exception {
         append("stuck.bin", "report.html");
         outbox.append(RUN, new RunEnded(Status.FINISHED, 2));
@@ -210,6 +213,7 @@ class PushTest {
     }
 
     @Test
+    @Tag("slow")
     void afterTwoArtifactsWithoutAnAnswerTheOthersWait() throws Exception {
         append("a/1", "a/2", "a/3", "a/4", "a/5");
         outbox.append(RUN, new RunEnded(Status.FINISHED, 2));
@@ -224,6 +228,7 @@ class PushTest {
     }
 
     @Test
+    @Tag("slow")
     void anUploadMayTakeLongerThanASilence() throws Exception {
         Path large = Files.write(folder.resolve("large.bin"), new byte[LARGE]);
         outbox.append(RUN, new ArtifactLogged(large.toString(), "large.bin"));
@@ -248,6 +253,7 @@ class PushTest {
     }
 
     @Test
+    @Tag("slow")
     void anUploadThatNobodyReadsEnds() throws Exception {
         Path large = Files.write(folder.resolve("large.bin"), new byte[8 * LARGE]);
         outbox.append(RUN, new ArtifactLogged(large.toString(), "large.bin"));
@@ -306,6 +312,7 @@ class PushTest {
     /** After two such answers MLflow's client has no connection left, and waits for one. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @Tag("slow")
     void aServerWithTooManyRequestsIsAskedAgain(int refusals) throws Exception {
         environment.put("MLFLOW_HTTP_REQUEST_TIMEOUT", "4");
         int[] calls = {0};

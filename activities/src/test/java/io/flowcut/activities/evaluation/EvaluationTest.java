@@ -20,6 +20,7 @@ import java.util.OptionalInt;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntToDoubleFunction;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class EvaluationTest {
     private static final LabelMap NOTHING = labels();
 
     @Test
+    @Tag("slow")
     void equalsTheDavisEvaluatorWhereTheAssignmentIsTheSame() throws IOException {
         Path folder = Golden.folder("davis");
         JsonNode sequences = new ObjectMapper()

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -463,6 +464,7 @@ class FrameRunnerTest {
     }
 
     @Test
+    @Tag("slow")
     void partsThatWaitForMemoryGiveSignsOfLife() {
         try (FrameWorkers workers = FrameWorkers.of(1, FRAME_BYTES)) {
             AtomicBoolean taken = new AtomicBoolean(workers.tryAcquire(FRAME_BYTES));

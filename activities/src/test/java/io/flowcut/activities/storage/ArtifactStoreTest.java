@@ -28,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -240,6 +241,7 @@ class ArtifactStoreTest {
 
     @Test
     @Timeout(300)
+    @Tag("slow")
     void aKilledProcessLeavesWholeObjectsOnly() throws Exception {
         Process killed = startWriter();
         Process other = startWriter();

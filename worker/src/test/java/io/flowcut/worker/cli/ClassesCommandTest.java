@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -273,6 +274,7 @@ class ClassesCommandTest extends CommandTest {
     }
 
     @Test
+    @Tag("slow")
     void examplesNameTracksWhetherTheyAreImagesClustersOrTracksThatAPersonNamed() throws IOException {
         clip("a");
         clip("b");

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,6 +87,7 @@ class CvatCasesTest extends CommandTest {
     }
 
     @Test
+    @Tag("slow")
     void copiesOfAVideoAreOnOneSideOfTheSplit() throws IOException {
         Path video = folder.resolve("videos/day2/cam.mp4");
         Files.copy(video, video.resolveSibling("cam (1).mp4"));

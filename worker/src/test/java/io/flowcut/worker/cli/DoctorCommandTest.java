@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DoctorCommandTest extends CommandTest {
@@ -58,6 +59,7 @@ class DoctorCommandTest extends CommandTest {
     }
 
     @Test
+    @Tag("slow")
     void everyCheckThatFailsGetsItsLineAndNoSecret() throws IOException {
         String nobody = "127.0.0.1:" + closedPort();
         Files.writeString(folder.resolve("file"), "");

@@ -72,6 +72,7 @@ class SameNameTest extends CommandTest {
     }
 
     @Test
+    @Tag("slow")
     void idsAndCorrectionsStayWithTheirVideosWhateverComesAndGoes() throws IOException {
         move("later/cam.mp4", "videos/day1/cam.mp4");
         label("labels");

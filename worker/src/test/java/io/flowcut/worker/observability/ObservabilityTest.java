@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,7 @@ class ObservabilityTest {
     }
 
     @Test
+    @Tag("slow")
     void everyDocumentedMetricIsExposedByARealRun() throws Exception {
         try (Observability observability = start()) {
             assertThat(ObservedRun.label(folder, observability).videos()).isEqualTo(3);

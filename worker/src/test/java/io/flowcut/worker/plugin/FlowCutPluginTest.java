@@ -36,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,7 @@ class FlowCutPluginTest {
     }
 
     @Test
+    @Tag("slow")
     void theLabelsOfAFolderGrowWithItNightByNight() throws IOException {
         Path out = folder.resolve("labels");
         FlowCutPlugin plugin = new FlowCutPlugin(Map.of(

@@ -69,6 +69,7 @@ class FootageRunTest {
     }
 
     @Test
+    @Tag("slow")
     void aCorrectionOfARangeStaysWhenAllIsLabelledAndTakesNothingFromTheRest() throws IOException {
         Path frames = Outputs.clip(folder.resolve("clip"), 12);
         JsonNode part = label(frames, "out", "--end", "6f");
@@ -94,6 +95,7 @@ class FootageRunTest {
     }
 
     @Test
+    @Tag("slow")
     void aPreviewLabelsTheMiddleEstimatesTheWholeAndLeavesEarlierLabelsAlone() throws IOException {
         Path frames = Outputs.clip(folder.resolve("clip"), 130);
         Path earlier =

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,7 @@ class LabelEndToEndTest {
     /** All chunks of a video lose their inputs while they are at work; again and again, for it is a race. */
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    @Tag("slow")
     void chunksThatLoseTheirInputsAtTheSameMomentComputeThemAgain() throws Exception {
         Path frames = Outputs.clip(folder.resolve("clip"), FRAMES);
         Path out = folder.resolve("out");

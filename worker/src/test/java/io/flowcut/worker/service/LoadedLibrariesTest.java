@@ -6,10 +6,12 @@ import io.flowcut.worker.run.Outputs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Steps on several threads that load native libraries can wait for one another for ever: no step loads any. */
+@Tag("slow")
 class LoadedLibrariesTest {
     @TempDir
     Path folder;

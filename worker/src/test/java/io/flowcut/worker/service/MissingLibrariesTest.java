@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On a machine that lacks what the native libraries need, a run ends at once and says which. */
+@Tag("slow")
 class MissingLibrariesTest {
     @TempDir
     Path folder;

@@ -12,10 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program on machines whose CUDA libraries are stubs that show one GPU. Its engines are those for the CPU. */
+@Tag("slow")
 class StubGpuTest {
     private static final String RUNTIME = """
             int cudaGetDeviceCount(int *count) { *count = 1; return STATUS; }

@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -308,6 +309,7 @@ class DatasetWorkflowTest {
     }
 
     @Test
+    @Tag("slow")
     void historiesStayShortHoweverManyVideosAPageHas(TestWorkflowEnvironment environment) {
         int videos = 260;
         steps.behave(call -> corrupt(call, "v150"));

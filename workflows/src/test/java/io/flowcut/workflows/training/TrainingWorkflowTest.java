@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -231,6 +232,7 @@ class TrainingWorkflowTest {
     }
 
     @Test
+    @Tag("slow")
     void aLongTrainingContinuesAsNew(TestWorkflowEnvironment environment) {
         steps.legSteps = 1;
         TrainingWorkflow workflow = start(environment);

@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -265,6 +266,7 @@ class VideoWorkflowTest {
     }
 
     @Test
+    @Tag("slow")
     void aChunkWhoseHostIsGoneStartsAgainElsewhere(TestWorkflowEnvironment environment) {
         steps.frames("v", 32).flowOn("flowcut-scratch-gone").behave(call -> {
             if (steps.calls("flow").size() == 2) {

@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -143,6 +144,7 @@ class ExportTest {
     }
 
     @Test
+    @Tag("slow")
     void filesFarLargerThanTheHeapGoThrough() throws Exception {
         long bytes = 80L << 20;
         Process process = new ProcessBuilder(

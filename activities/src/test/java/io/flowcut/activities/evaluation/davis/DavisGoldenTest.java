@@ -15,12 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The figures of the official davis2017-evaluation, for six sequences. */
 class DavisGoldenTest {
     @Test
+    @Tag("slow")
     void figuresAreThoseOfTheOfficialEvaluator() throws IOException {
         Path golden = Golden.folder("davis");
         JsonNode expected =

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -335,6 +336,7 @@ class DatasetClipsTest {
     }
 
     @Test
+    @Tag("slow")
     void aDatasetInS3GivesTheSameClips() throws Exception {
         try (S3Server server = new S3Server(folder.resolve("s3"));
                 Storage remote =

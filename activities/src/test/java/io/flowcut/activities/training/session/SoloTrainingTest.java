@@ -48,6 +48,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,7 @@ class SoloTrainingTest {
     }
 
     @Test
+    @Tag("slow")
     void itLearnsMasksAndClassesAndKeepsThemInTheNextRound() {
         train(60, "scratch", session -> {
             advance(session, 60);
