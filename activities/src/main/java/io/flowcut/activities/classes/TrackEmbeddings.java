@@ -1,11 +1,11 @@
 package io.flowcut.activities.classes;
 
-import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.ArtifactRef;
@@ -68,9 +68,7 @@ public final class TrackEmbeddings {
 
     private static List<List<TrackMask>> views(ArtifactStore store, VideoResult video) {
         List<List<TrackMask>> views = new ArrayList<>();
-        try (JsonLines.Reader<Track> found = JsonLines.open(store, video.tracks(), Track.class)) {
-            found.forEachRemaining(track -> views.add(views(track.masks())));
-        }
+        VideoTracks.forEach(store, video, done -> {}, track -> views.add(views(track.masks())));
         return views;
     }
 

@@ -8,6 +8,7 @@ import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.ModelUse;

@@ -2,6 +2,7 @@ package io.flowcut.activities.crf;
 
 import io.flowcut.activities.crf.DenseCrf.RefinedMask;
 import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.CoarseMask;
 import io.flowcut.activities.mask.ColourHistogram;
 import io.flowcut.activities.mask.FrameMask;
@@ -10,7 +11,6 @@ import io.flowcut.activities.video.PlaneFilter;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.workflows.config.CrfConfig;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -73,8 +73,8 @@ public final class MaskRefiner {
         return BYTES_PER_PIXEL * pixels + (long) (BYTES_PER_WORKING_PIXEL * reduced * reduced * pixels);
     }
 
-    /** A mask that is still in, with its probability at the working size. */
-    private record Candidate(CoarseMask source, float[] probability) {}
+    /** A mask that is still in, with its probability at the working size, and the pixels where that is above one half. */
+    private record Candidate(CoarseMask source, float[] probability, BinaryMask likely) {}
 
     /**
      * Refines the masks of one frame.
@@ -104,25 +104,22 @@ public final class MaskRefiner {
                 grid[i] = tokenMask.tokens()[i];
             }
             float[] soft = filter.resize(grid, tokenMask.columns(), tokenMask.rows(), 1, width, height);
-            Candidate candidate = new Candidate(tokenMask, soft);
-            if (BinaryMask.likely(soft, width, height).area() > 0) {
-                candidates.add(candidate);
+            BinaryMask likely = BinaryMask.likely(soft, width, height);
+            if (likely.box().isPresent()) {
+                candidates.add(new Candidate(tokenMask, soft, likely));
             }
         }
         return candidates;
     }
 
     private List<Candidate> refine(RgbImage image, List<Candidate> candidates) {
-        List<BinaryMask> masks = new ArrayList<>(candidates.size());
-        for (Candidate candidate : candidates) {
-            masks.add(BinaryMask.likely(candidate.probability(), image.width(), image.height()));
-        }
-        List<RefinedMask> results = crf.process(image, masks);
+        List<RefinedMask> results =
+                crf.process(image, candidates.stream().map(Candidate::likely).toList());
         List<Candidate> refined = new ArrayList<>(candidates.size());
         for (int i = 0; i < results.size(); i++) {
-            if (results.get(i).agreement() >= config.minIou()) {
-                refined.add(
-                        new Candidate(candidates.get(i).source(), results.get(i).probability()));
+            RefinedMask result = results.get(i);
+            if (result.agreement() >= config.minIou()) {
+                refined.add(new Candidate(candidates.get(i).source(), result.probability(), result.labels()));
             }
         }
         return refined;
@@ -135,40 +132,43 @@ public final class MaskRefiner {
         }
         int width = frame.width();
         int height = frame.height();
+        // The index of a candidate plus 1.
         int[] owner = new int[width * height];
         float[] best = new float[width * height];
-        Arrays.fill(owner, -1);
-        for (int index = 0; index < candidates.size(); index++) {
-            float[] probability = candidates.get(index).probability();
+        List<Box> boxes = new ArrayList<>();
+        for (Candidate candidate : candidates) {
+            float[] probability = candidate.probability();
             if (size.reduced()) {
                 probability = filter.resize(probability, size.width(), size.height(), 1, width, height);
             }
             BinaryMask mask = BinaryMask.likely(probability, width, height);
             mask.fillHoles();
+            Box box = mask.box().orElse(new Box(0, 0, 0, 0));
+            boxes.add(box);
             byte[] inside = mask.pixels();
-            for (int i = 0; i < inside.length; i++) {
-                if (inside[i] != 0 && (owner[i] < 0 || probability[i] > best[i])) {
-                    owner[i] = index;
-                    best[i] = probability[i];
+            for (int y = box.top(); y < box.bottom(); y++) {
+                for (int i = y * width + box.left(); i < y * width + box.right(); i++) {
+                    if (inside[i] != 0 && (owner[i] == 0 || probability[i] > best[i])) {
+                        owner[i] = boxes.size();
+                        best[i] = probability[i];
+                    }
                 }
             }
         }
-        return measure(frame, owner, candidates);
+        return measure(frame, owner, candidates, boxes);
     }
 
-    private List<FrameMask> measure(RgbImage frame, int[] owner, List<Candidate> candidates) {
+    private List<FrameMask> measure(RgbImage frame, int[] owner, List<Candidate> candidates, List<Box> boxes) {
         List<FrameMask> masks = new ArrayList<>(candidates.size());
         for (int index = 0; index < candidates.size(); index++) {
-            byte[] pixels = new byte[owner.length];
-            for (int i = 0; i < pixels.length; i++) {
-                pixels[i] = (byte) (owner[i] == index ? 1 : 0);
-            }
-            BinaryMask mask = new BinaryMask(frame.width(), frame.height(), pixels);
-            if (mask.area() > 0) {
+            int number = index + 1;
+            BinaryMask mask =
+                    BinaryMask.where(frame.width(), frame.height(), boxes.get(index), pixel -> owner[pixel] == number);
+            Rle runs = Rle.encode(mask);
+            if (runs.area() > 0) {
                 CoarseMask source = candidates.get(index).source();
                 ColourHistogram colours = ColourMeter.process(frame, mask);
-                masks.add(
-                        new FrameMask(Rle.encode(mask), source.score(), colours, source.identity(), source.category()));
+                masks.add(new FrameMask(runs, source.score(), colours, source.identity(), source.category()));
             }
         }
         return List.copyOf(masks);

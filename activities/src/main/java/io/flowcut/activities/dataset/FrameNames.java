@@ -1,15 +1,20 @@
 package io.flowcut.activities.dataset;
 
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.SpelledPath;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /** How the frames of a video are called in the outputs. */
 @FunctionalInterface
@@ -29,24 +34,46 @@ public interface FrameNames {
      */
     static FrameNames fromSource(Function<VideoInfo, FrameSource> opener) {
         return video -> {
-            List<String> names = new ArrayList<>(video.frames());
-            Set<String> seen = new HashSet<>();
+            List<String> numbered = new ComputedList<>(video.frames(), FrameSource::numbered);
             try (FrameSource source = opener.apply(video)) {
-                for (int i = 0; i < video.frames(); i++) {
-                    names.add(SafeNames.require(
-                            SpelledPath.composed(source.name(i)), video.source().uri()));
-                    seen.add(names.get(i));
+                List<String> own = new ComputedList<>(video.frames(), source::name);
+                // Those of a video file, which may be millions, are not kept.
+                if (own.equals(numbered)) {
+                    return numbered;
                 }
+                List<String> names = own.stream()
+                        .map(name -> SafeNames.require(
+                                SpelledPath.composed(name), video.source().uri()))
+                        .toList();
+                return repeated(names).isEmpty() ? names : numbered;
             }
-            return seen.size() == names.size() ? names : byIndex(video.frames());
         };
     }
 
-    private static List<String> byIndex(int frames) {
-        List<String> names = new ArrayList<>(frames);
-        for (int i = 0; i < frames; i++) {
-            names.add(String.format(Locale.ROOT, "%05d", i));
+    /** A name that two frames have. It takes no memory where the names count up. */
+    static Optional<String> repeated(List<String> names) {
+        if (countUp(names)) {
+            return Optional.empty();
         }
-        return names;
+        Set<String> seen = new HashSet<>();
+        return names.stream().filter(name -> !seen.add(name)).findFirst();
+    }
+
+    /** Finds frames by their names, and gives a negative number for other names. It takes no memory where they count up. */
+    static ToIntFunction<String> index(List<String> names) {
+        if (countUp(names)) {
+            return name -> Collections.binarySearch(names, name, FrameNames::compareAsNumbers);
+        }
+        Map<String, Integer> frames = new HashMap<>();
+        names.forEach(name -> frames.put(name, frames.size()));
+        return name -> frames.getOrDefault(name, -1);
+    }
+
+    private static boolean countUp(List<String> names) {
+        return IntStream.range(1, names.size()).allMatch(i -> compareAsNumbers(names.get(i - 1), names.get(i)) < 0);
+    }
+
+    private static int compareAsNumbers(String one, String other) {
+        return one.length() == other.length() ? one.compareTo(other) : one.length() - other.length();
     }
 }

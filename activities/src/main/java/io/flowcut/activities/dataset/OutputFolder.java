@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * The folder that a run's results go to. Paths are relative, with {@code /} between their parts; a part that could lead out
@@ -104,11 +105,11 @@ public final class OutputFolder {
     }
 
     /** Deletes the files below a folder, but for those of some names. */
-    public void keepOnly(String folder, Set<String> names) {
+    public void keepOnly(String folder, Predicate<String> names) {
         Location place = resolve(folder);
         List<Location> others = new ArrayList<>();
         files.walk(place, file -> {
-            if (!names.contains(file.location().in(place))) {
+            if (!names.test(file.location().in(place))) {
                 others.add(file.location());
             }
         });

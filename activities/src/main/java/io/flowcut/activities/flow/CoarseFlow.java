@@ -3,8 +3,10 @@ package io.flowcut.activities.flow;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.step.FrameStep;
 import io.flowcut.activities.step.Records;
+import io.flowcut.activities.storage.FastDeflation;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -13,7 +15,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
@@ -85,7 +86,7 @@ public final class CoarseFlow implements FrameStep<CoarseFlow.Input> {
     /** The record of a frame with this flow to the next frame and to the one before. */
     public static byte[] encode(FlowPair flow) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(bytes))) {
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new FastDeflation(bytes)))) {
             Optional<FlowField> any = flow.forward().or(flow::backward);
             out.writeInt(any.map(FlowField::width).orElse(0));
             out.writeInt(any.map(FlowField::height).orElse(0));

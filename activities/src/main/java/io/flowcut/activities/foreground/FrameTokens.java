@@ -1,6 +1,7 @@
 package io.flowcut.activities.foreground;
 
 import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.storage.FastDeflation;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -9,7 +10,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
@@ -59,7 +59,7 @@ public record FrameTokens(
     /** The record of a frame: a deflated byte for each number, less the one to its left. */
     public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes)))) {
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new FastDeflation(bytes)))) {
             out.writeShort(rows);
             out.writeShort(columns);
             out.writeBoolean(objectness.length > 0);

@@ -20,9 +20,12 @@ public final class ShotChanges {
     /** Frames to each side that are looked at. */
     private static final int REACH = 3;
 
-    private final List<Double> differences = new ArrayList<>();
+    /** From each of the last frames to the next one, at its number modulo the length. */
+    private final double[] differences = new double[4 * REACH];
+
+    private final List<Integer> shots = new ArrayList<>(List.of(0));
     /** Frames that begin a shot as far as the images tell. */
-    private final List<Integer> candidates = new ArrayList<>();
+    private final Deque<Integer> candidates = new ArrayDeque<>();
 
     private final Deque<FrameTokens> window = new ArrayDeque<>();
     private FlowPair last = FlowPair.NONE;
@@ -31,7 +34,7 @@ public final class ShotChanges {
     /** Takes the next frame. */
     public void add(FlowPair flow, FrameTokens tokens) {
         if (frames > 0) {
-            differences.add(difference(window.getLast(), tokens, last));
+            differences[(frames - 1) % differences.length] = difference(window.getLast(), tokens, last);
         }
         last = flow;
         frames++;
@@ -40,11 +43,26 @@ public final class ShotChanges {
             window.removeFirst();
         }
         look(frames - REACH);
+        confirm(frames - REACH);
+    }
+
+    private double after(int frame) {
+        return differences[frame % differences.length];
+    }
+
+    /** Decides on the candidates before a frame, all around which the differences are known. */
+    private void confirm(int before) {
+        while (!candidates.isEmpty() && candidates.getFirst() < before) {
+            int frame = candidates.removeFirst();
+            if (after(frame - 1) > AGAINST_OTHERS * around(frame - 1)) {
+                shots.add(frame);
+            }
+        }
     }
 
     /** Looks at a frame when the window has those behind it. */
     private void look(int frame) {
-        if (frame < 1 || differences.get(frame - 1) < CUT) {
+        if (frame < 1 || after(frame - 1) < CUT) {
             return;
         }
         FrameTokens[] around = window.toArray(FrameTokens[]::new);
@@ -64,23 +82,18 @@ public final class ShotChanges {
         for (int frame = Math.max(1, frames - REACH + 1); frame < frames; frame++) {
             look(frame);
         }
-        List<Integer> shots = new ArrayList<>(List.of(0));
-        for (int frame : candidates) {
-            if (differences.get(frame - 1) > AGAINST_OTHERS * around(frame - 1)) {
-                shots.add(frame);
-            }
-        }
+        confirm(frames);
         return shots;
     }
 
     /** The usual difference around one; other cuts nearby may be among them, and so the lower half counts. */
     private double around(int index) {
         int from = Math.max(0, index - REACH);
-        int to = Math.min(differences.size(), index + REACH + 1);
+        int to = Math.min(frames - 1, index + REACH + 1);
         double[] others = new double[to - from - 1];
         for (int i = from, out = 0; i < to; i++) {
             if (i != index) {
-                others[out++] = differences.get(i);
+                others[out++] = after(i);
             }
         }
         Arrays.sort(others);

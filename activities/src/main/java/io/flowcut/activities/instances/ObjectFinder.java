@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -127,15 +128,16 @@ public final class ObjectFinder {
 
     /** Returns the number of frames before the first part that had to be looked at. */
     private int findObjects(List<Chunk> chunks, List<FrameRange> all, Search search, StepProgress progress) {
-        Deque<Chunk> open = new ArrayDeque<>(chunks);
-        while (!open.isEmpty() && store.has(open.getFirst().objects().hex())) {
-            open.removeFirst();
-            progress.finished(0);
+        int stored = 0;
+        StepProgress looked = progress.counting("chunks looked up", chunks.size());
+        while (stored < chunks.size() && store.has(chunks.get(stored).objects().hex())) {
+            looked.finished(++stored);
         }
-        if (open.isEmpty()) {
+        if (stored == chunks.size()) {
             return all.get(all.size() - 1).end();
         }
-        int missing = open.getFirst().frames().first();
+        ListIterator<Chunk> open = chunks.listIterator(stored);
+        int missing = chunks.get(stored).frames().first();
         List<FrameRange> parts =
                 all.stream().filter(part -> part.end() > missing).toList();
         int first = parts.get(0).first();
@@ -184,9 +186,13 @@ public final class ObjectFinder {
     }
 
     /** Stores the chunks whose frames are all found. */
-    private void write(Deque<Chunk> open, Deque<byte[]> found) {
-        while (!open.isEmpty() && open.getFirst().frames().size() <= found.size()) {
-            Chunk chunk = open.removeFirst();
+    private void write(ListIterator<Chunk> open, Deque<byte[]> found) {
+        while (open.hasNext()) {
+            Chunk chunk = open.next();
+            if (chunk.frames().size() > found.size()) {
+                open.previous();
+                return;
+            }
             store.write(chunk.objects().hex(), out -> {
                 for (int t = 0; t < chunk.frames().size(); t++) {
                     Records.append(out, found.removeFirst());

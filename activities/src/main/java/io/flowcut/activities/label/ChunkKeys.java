@@ -18,6 +18,7 @@ import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.ncut.NcutStep;
 import io.flowcut.activities.prediction.PredictStep;
 import io.flowcut.activities.prediction.TrainedModels;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.ChunkSteps;
@@ -231,9 +232,8 @@ public final class ChunkKeys {
     /** The frames whose outlines are drawn together, in order. */
     List<FrameRange> stretches() {
         ChunkConfig stretches = config.outline().stretches(config.chunk(), video.frames());
-        return IntStream.range(0, stretches.chunks(video.frames()))
-                .mapToObj(i -> FrameRange.ofChunk(i, stretches.frames(), video.frames()))
-                .toList();
+        return new ComputedList<>(
+                stretches.chunks(video.frames()), i -> FrameRange.ofChunk(i, stretches.frames(), video.frames()));
     }
 
     /** The chunks that have some of these frames. */
@@ -245,8 +245,8 @@ public final class ChunkKeys {
     }
 
     /** All chunks of the video, in order. */
-    Stream<FrameRange> chunks() {
-        return IntStream.range(0, config.chunk().chunks(video.frames())).mapToObj(this::chunk);
+    List<FrameRange> chunks() {
+        return new ComputedList<>(config.chunk().chunks(video.frames()), this::chunk);
     }
 
     FrameRange chunk(int chunk) {

@@ -13,8 +13,11 @@ import io.flowcut.activities.dataset.export.YouTubeVisWriter;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.OutputNames;
@@ -29,11 +32,14 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +114,7 @@ public final class DatasetAssembly {
             writeAnnotations(
                     videos,
                     passed,
+                    progress,
                     writer(annotations, digest, "FlowCut labels of " + name, labelledBy, namedBy, classes),
                     checked,
                     totals);
@@ -119,8 +126,9 @@ public final class DatasetAssembly {
             output.deleteSummaryOfOtherLabels(labels);
             segments.commit();
             annotations.commit();
-        } catch (IOException e) {
-            throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + e.getMessage(), e);
+        } catch (IOException | UncheckedIOException e) {
+            Throwable cause = e instanceof IOException ? e : Objects.requireNonNull(e.getCause());
+            throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + cause.getMessage(), e);
         }
         // What was found comes first: flowcut import starts from there.
         RunManifest.of(request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
@@ -148,6 +156,7 @@ public final class DatasetAssembly {
     private void writeAnnotations(
             Iterable<VideoResult> videos,
             Runnable passed,
+            StepProgress progress,
             YouTubeVisWriter writer,
             CheckedTracks checked,
             DatasetTotals totals)
@@ -158,12 +167,11 @@ public final class DatasetAssembly {
             for (VideoResult video : videos) {
                 VideoInfo info = video.info();
                 String id = info.source().videoId();
-                List<String> files =
-                        names.of(info).stream().map(name -> file(info, name)).toList();
+                List<String> files = ComputedList.of(names.of(info), name -> file(info, name));
                 if (info.frames() <= VideoParts.LONGEST) {
                     writer.video(info.width(), info.height(), files);
                 } else {
-                    parts.put(id, parts(video));
+                    parts.put(id, parts(video, progress));
                     for (FrameRange part : parts.get(id)) {
                         List<String> own = files.subList(part.first(), part.end());
                         writer.part(info.width(), info.height(), own, part.first());
@@ -179,30 +187,40 @@ public final class DatasetAssembly {
                 Set<Integer> checkedIds = checked.of(video.info()).tracks().stream()
                         .map(track -> track.track().id())
                         .collect(Collectors.toSet());
-                try (JsonLines.Reader<Track> tracks = JsonLines.open(store, video.tracks(), Track.class)) {
-                    while (tracks.hasNext()) {
-                        Track track = tracks.next();
-                        int part = VideoParts.partOf(track, ranges);
-                        FrameRange range = ranges.get(part);
-                        writer.annotation(
-                                number + part + 1,
-                                range.size(),
-                                VideoParts.within(range, track),
-                                checkedIds.contains(track.id()));
-                        totals.count(track.className());
-                        passed.run();
-                    }
-                }
+                int before = number;
+                VideoTracks.forEach(store, video, progress, track -> {
+                    writeTrack(track, before, ranges, checkedIds.contains(track.id()), writer);
+                    totals.count(track.className());
+                    passed.run();
+                });
                 number += ranges.size();
                 passed.run();
             }
         }
     }
 
-    private List<FrameRange> parts(VideoResult video) {
-        try (JsonLines.Reader<Track> tracks = JsonLines.open(store, video.tracks(), Track.class)) {
-            return VideoParts.of(video.info().frames(), tracks);
+    /** @param before videos of the file before the first part */
+    private static void writeTrack(
+            Track track, int before, List<FrameRange> parts, boolean checked, YouTubeVisWriter writer) {
+        try {
+            for (int next = 0; next < track.masks().size(); ) {
+                int part = VideoParts.partOf(track.masks().get(next).frame(), parts);
+                writer.annotation(before + part + 1L, parts.get(part), track, checked);
+                next = TrackMask.before(track.masks(), parts.get(part).end());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    private List<FrameRange> parts(VideoResult video, StepProgress progress) {
+        List<FrameRange> spans = new ArrayList<>();
+        StepProgress read = progress.counting("tracks read", video.trackCount());
+        VideoTracks.forEach(store, video, progress, track -> {
+            spans.add(track.span());
+            read.finished(spans.size());
+        });
+        return VideoParts.of(video.info().frames(), spans);
     }
 
     private void writeSegments(Iterable<VideoResult> videos, Runnable passed, YouTubeVisWriter writer)

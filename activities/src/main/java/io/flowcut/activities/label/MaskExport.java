@@ -6,16 +6,19 @@ import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.PalettePng;
 import io.flowcut.activities.dataset.SafeNames;
 import io.flowcut.activities.mask.LabelMap;
-import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.MaskSpill;
+import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
 
 /**
  * The masks of a video as one palette PNG a labelled frame, {@code masks/VIDEO/FRAME.png}: the index of a pixel is the id of
@@ -38,7 +41,7 @@ public final class MaskExport {
     /**
      * Writes the pictures of a video, in place of earlier ones.
      *
-     * @param progress is told the tracks that were read, and then the finished frames
+     * @param progress is told the masks that were read, and then the finished frames
      * @return number of pictures
      */
     public int process(VideoResult video, OutputFolder output, StepProgress progress) {
@@ -46,46 +49,47 @@ public final class MaskExport {
         String folder = OutputNames.MASKS + "/"
                 + SafeNames.require(video.info().source().videoId(), "video id") + "/";
         output.tidy(OutputNames.MASKS + "/" + video.info().source().videoId());
-        LayeredMasks masks = masks(video, frameNames.size(), progress.counting("tracks read", video.trackCount()));
-        int[] labelled = video.info().labelled().frames().toArray();
-        StepProgress written = progress.counting("masks written", labelled.length);
-        byte[] before = new byte[0];
-        byte[] file = before;
-        for (int i = 0; i < labelled.length; i++) {
-            LabelMap map = masks.paint(labelled[i]);
-            // Most frames of an idle camera have the labels of the one before.
-            if (!Arrays.equals(map.labels(), before)) {
-                before = map.labels().clone();
-                file = png.encode(map);
+        LabelledFrames labelled = video.info().labelled();
+        StepProgress written = progress.counting("masks written", labelled.count());
+        try (MaskSpill spill = new MaskSpill(store.spills(), () -> {})) {
+            LayeredMasks masks = masks(video, spill, progress.counting("masks read", video.maskCount()));
+            byte[] before = new byte[0];
+            byte[] file = before;
+            for (int i = 0; i < labelled.count(); i++) {
+                LabelMap map = masks.paint(labelled.frame(i));
+                // Most frames of an idle camera have the labels of the one before.
+                if (!Arrays.equals(map.labels(), before)) {
+                    before = map.labels().clone();
+                    file = png.encode(map);
+                }
+                output.write(folder + frameNames.get(labelled.frame(i)) + ".png", file);
+                written.finished(i + 1);
             }
-            output.write(folder + frameNames.get(labelled[i]) + ".png", file);
-            written.finished(i + 1);
         }
-        return labelled.length;
+        return labelled.count();
     }
 
     /** Deletes what lies among the masks of a video and is none of them, such as the last frames of a longer video of its id. */
     void deleteOthers(VideoInfo video, OutputFolder output) {
-        List<String> frameNames = names.of(video);
+        ToIntFunction<String> frames = FrameNames.index(names.of(video));
         output.keepOnly(
                 OutputNames.MASKS + "/" + video.source().videoId(),
-                video.labelled()
-                        .frames()
-                        .mapToObj(frame -> frameNames.get(frame) + ".png")
-                        .collect(Collectors.toSet()));
+                file -> file.endsWith(".png")
+                        && video.labelled()
+                                .contains(frames.applyAsInt(file.substring(0, file.length() - ".png".length()))));
     }
 
-    private LayeredMasks masks(VideoResult video, int frames, StepProgress progress) {
-        LayeredMasks masks = new LayeredMasks(video.info().width(), video.info().height(), frames);
-        try (JsonLines.Reader<Track> tracks = JsonLines.open(store, video.tracks(), Track.class)) {
-            for (int read = 0; tracks.hasNext(); read++) {
-                progress.finished(read);
-                Track track = tracks.next();
-                if (track.id() <= MAX_ID) {
-                    masks.add(track.id(), track.masks());
-                }
+    private LayeredMasks masks(VideoResult video, MaskSpill spill, StepProgress progress) {
+        List<LayeredMasks.Layer> layers = new ArrayList<>();
+        AtomicInteger read = new AtomicInteger();
+        VideoTracks.forEach(store, video, progress, track -> {
+            if (track.id() <= MAX_ID) {
+                MaskSpill.Builder masks = spill.builder();
+                track.masks().forEach(masks::add);
+                layers.add(new LayeredMasks.Layer(track.id(), masks.build()));
             }
-        }
-        return masks;
+            progress.finished(read.addAndGet(track.masks().size()));
+        });
+        return new LayeredMasks(video.info().width(), video.info().height(), layers);
     }
 }

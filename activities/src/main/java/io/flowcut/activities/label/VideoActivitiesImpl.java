@@ -17,6 +17,7 @@ import io.flowcut.activities.step.Records;
 import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
@@ -82,8 +83,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
             ChunkKeys keys = new ChunkKeys(search.video(), search.config(), methods);
             Function<FrameRange, List<StepKey>> needed =
                     search.refined() ? chunk -> List.of(keys.masks(chunk)) : keys::onHost;
-            List<FrameRange> chunks =
-                    search.refined() ? keys.stretches() : keys.chunks().toList();
+            List<FrameRange> chunks = search.refined() ? keys.stretches() : keys.chunks();
             // A video that an earlier program began asks for as many stretches as it has chunks.
             int end = Math.min(search.end(), chunks.size());
             // Side by side, for each question may be a call to an object store.
@@ -101,10 +101,10 @@ public final class VideoActivitiesImpl implements VideoActivities {
         return ActivityBoundary.call(progress -> {
             VideoInfo distinct = video.video().view();
             ChunkKeys keys = new ChunkKeys(distinct, video.config(), methods);
-            List<ObjectFinder.Chunk> chunks = keys.chunks()
-                    .map(chunk -> new ObjectFinder.Chunk(
-                            chunk, keys.coarseFlow(chunk), keys.tokens(chunk), keys.tokenMasks(chunk)))
-                    .toList();
+            List<ObjectFinder.Chunk> chunks = ComputedList.of(
+                    keys.chunks(),
+                    chunk -> new ObjectFinder.Chunk(
+                            chunk, keys.coarseFlow(chunk), keys.tokens(chunk), keys.tokenMasks(chunk)));
             ObjectsFound found = new ObjectFinder(store, runner, keys.shots())
                     .process(
                             chunks,
@@ -174,19 +174,17 @@ public final class VideoActivitiesImpl implements VideoActivities {
     public MatchingResult matchMasks(ChunkRequest video) {
         return ActivityBoundary.call(progress -> {
             ChunkKeys keys = new ChunkKeys(video.video().view(), video.config(), methods);
-            List<VideoMatching.Chunk> masks = keys.stretches().stream()
-                    .map(stretch -> new VideoMatching.Chunk(stretch, keys.masks(stretch)))
-                    .toList();
-            Stream<StepKey> outlines = video.config().outline().byNetwork()
-                    ? masks.stream().map(VideoMatching.Chunk::key)
-                    : Stream.empty();
+            List<VideoMatching.Chunk> masks =
+                    ComputedList.of(keys.stretches(), stretch -> new VideoMatching.Chunk(stretch, keys.masks(stretch)));
+            List<VideoMatching.Chunk> outlines = video.config().outline().byNetwork() ? masks : List.of();
             VideoMatching.Sources sources = new VideoMatching.Sources(
-                    keys.chunks()
-                            .map(chunk -> new VideoMatching.Chunk(chunk, keys.coarseFlow(chunk)))
-                            .toList(),
+                    ComputedList.of(keys.chunks(), chunk -> new VideoMatching.Chunk(chunk, keys.coarseFlow(chunk))),
                     masks,
-                    Stream.concat(keys.chunks().flatMap(chunk -> keys.all(chunk).stream()), outlines)
-                            .toList());
+                    () -> Stream.concat(
+                                    ComputedList.of(keys.chunks(), keys::all).stream(),
+                                    outlines.stream().map(stretch -> List.of(stretch.key())))
+                            .flatMap(List::stream)
+                            .iterator());
             MatchingResult matched = new VideoMatching(store)
                     .process(
                             video.video(),

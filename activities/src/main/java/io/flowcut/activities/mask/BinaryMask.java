@@ -39,7 +39,8 @@ public record BinaryMask(int width, int height, byte[] pixels) {
     public static BinaryMask likely(float[] probability, int width, int height) {
         byte[] pixels = new byte[probability.length];
         for (int i = 0; i < pixels.length; i++) {
-            pixels[i] = (byte) (probability[i] > 0.5f ? 1 : 0);
+            // The sign of the difference, for a branch would be mispredicted at every boundary.
+            pixels[i] = (byte) (Float.floatToRawIntBits(0.5f - probability[i]) >>> 31);
         }
         return new BinaryMask(width, height, pixels);
     }

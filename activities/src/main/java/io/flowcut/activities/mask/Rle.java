@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.workflows.error.FlowCutException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -31,7 +33,7 @@ public final class Rle {
 
     private final int width;
     private final int height;
-    /** The runs take less than half of their memory this way, and the matching holds all masks of a video. */
+    /** The runs take less than half of their memory this way. */
     private final String compressed;
 
     private final long area;
@@ -45,6 +47,29 @@ public final class Rle {
             inside += runs[i];
         }
         this.area = inside;
+    }
+
+    private Rle(int width, int height, String compressed, long area) {
+        this.width = width;
+        this.height = height;
+        this.compressed = compressed;
+        this.area = area;
+    }
+
+    /** Writes the mask for {@link #readFrom}, in 20 bytes more than its compressed counts. */
+    public void writeTo(ByteBuffer out) {
+        out.putInt(width).putInt(height).putLong(area);
+        out.putInt(compressed.length()).put(compressed.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Reads what this process wrote. It is not checked, since that takes far longer. */
+    public static Rle readFrom(ByteBuffer in) {
+        int width = in.getInt();
+        int height = in.getInt();
+        long area = in.getLong();
+        byte[] counts = new byte[in.getInt()];
+        in.get(counts);
+        return new Rle(width, height, new String(counts, StandardCharsets.US_ASCII), area);
     }
 
     public static Rle encode(BinaryMask mask) {
@@ -272,17 +297,29 @@ public final class Rle {
         if (newWidth == width && newHeight == height) {
             return this;
         }
-        BinaryMask mask = decode();
-        BinaryMask resized = BinaryMask.empty(newWidth, newHeight);
-        int[] columns = new int[newWidth];
-        Arrays.setAll(columns, x -> (int) ((x + 0.5) * width / newWidth));
-        for (int y = 0, to = 0; y < newHeight; y++) {
-            int row = width * (int) ((y + 0.5) * height / newHeight);
-            for (int x = 0; x < newWidth; x++) {
-                resized.pixels()[to++] = mask.pixels()[row + columns[x]];
+        int[] counts = counts();
+        // For each row, the first new row whose centre does not lie above it.
+        int[] below = new int[height + 1];
+        for (int y = 0, row = 0; y <= newHeight; y++) {
+            int under = y == newHeight ? height : (int) ((y + 0.5) * height / newHeight);
+            while (row <= under) {
+                below[row++] = y;
             }
         }
-        return encode(resized);
+        RunBuilder runs = new RunBuilder(counts.length);
+        int run = 0;
+        int start = 0;
+        for (int x = 0; x < newWidth; x++) {
+            int top = height * (int) ((x + 0.5) * width / newWidth);
+            while (start + counts[run] <= top) {
+                start += counts[run++];
+            }
+            for (int i = run, from = start; from < top + height; from += counts[i++]) {
+                int end = Math.min(height, from + counts[i] - top);
+                runs.add(i % 2 == 1, below[end] - below[Math.max(0, from - top)]);
+            }
+        }
+        return new Rle(newWidth, newHeight, runs.toArray());
     }
 
     /** The mask in a larger frame, with its top left corner at a pixel of that. */

@@ -1,5 +1,6 @@
 package io.flowcut.activities.matching;
 
+import io.flowcut.activities.mask.ColourHistogram;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.Rle;
@@ -8,8 +9,9 @@ import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.IdentityHashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -41,45 +43,24 @@ public final class SegmentBuilder {
      */
     public static int build(
             VideoTracks video, View view, List<Integer> shots, MatchingConfig config, Consumer<Segment> sink) {
-        IdentityHashMap<Rle, String> classes = new IdentityHashMap<>();
-        video.tracks().stream()
-                .filter(track -> track.named() != null)
-                .forEach(track -> track.masks().forEach(mask -> classes.put(mask.mask(), track.className())));
-        SegmentBuilder builder = new SegmentBuilder(
-                config, segment -> sink.accept(named(segment, classes).renumbered(view)));
-        int[] next = new int[video.tracks().size()];
+        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(segment.renumbered(view)));
+        MasksByFrame<Track> masks = new MasksByFrame<>(video.tracks(), Track::masks);
+        Set<Integer> cuts = new HashSet<>(shots);
         for (int distinct = 0; distinct < view.frames(); distinct++) {
-            int frame = view.place(distinct);
-            if (shots.contains(view.start(distinct))) {
+            if (cuts.contains(view.start(distinct))) {
                 builder.cut();
             }
-            List<FrameMask> inFrame = new ArrayList<>();
-            for (int k = 0; k < next.length; k++) {
-                Track track = video.tracks().get(k);
-                while (next[k] < track.masks().size()
-                        && track.masks().get(next[k]).frame() < frame) {
-                    next[k]++;
-                }
-                if (next[k] < track.masks().size() && track.masks().get(next[k]).frame() == frame) {
-                    TrackMask mask = track.masks().get(next[k]);
-                    inFrame.add(new FrameMask(mask.mask(), track.score()));
-                }
-            }
+            List<FrameMask> inFrame = masks.at(view.place(distinct)).stream()
+                    .map(seen -> new FrameMask(
+                            seen.mask().mask(),
+                            seen.track().score(),
+                            ColourHistogram.NONE,
+                            null,
+                            seen.track().className()))
+                    .toList();
             builder.add(new FrameMasks(distinct, video.width(), video.height(), inFrame));
         }
         return video.tracks().stream().mapToInt(track -> track.masks().size()).sum();
-    }
-
-    /** Each object has the class of the track that its first mask is of. */
-    private static Segment named(Segment segment, IdentityHashMap<Rle, String> classes) {
-        return new Segment(
-                segment.frames(),
-                segment.objects().stream()
-                        .map(object -> new Segment.SegmentObject(
-                                object.score(),
-                                object.masks(),
-                                classes.get(object.masks().get(0))))
-                        .toList());
     }
 
     /**

@@ -1,10 +1,11 @@
 package io.flowcut.activities.matching;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.ClassNames;
-import java.util.ArrayList;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +21,19 @@ import org.jspecify.annotations.Nullable;
 public record Track(
         int id,
         double score,
+
+        @JsonDeserialize(using = MaskSpill.Deserializer.class)
         List<TrackMask> masks,
+
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TrackClass named) {
     public Track {
-        masks = List.copyOf(masks);
+        // Those of a spill cannot change, and were checked when they were added.
+        boolean spilled = masks instanceof MaskSpill.Paged;
+        masks = spilled ? masks : List.copyOf(masks);
         if (id < 1 || masks.isEmpty()) {
             throw new IllegalArgumentException("a track needs an id from 1 and a mask");
         }
-        for (int i = 1; i < masks.size(); i++) {
+        for (int i = 1; !spilled && i < masks.size(); i++) {
             if (masks.get(i - 1).frame() >= masks.get(i).frame()) {
                 throw new IllegalArgumentException("masks of track " + id + " are not in the order of frames");
             }
@@ -44,15 +50,24 @@ public record Track(
         return named == null ? ClassNames.NONE : named.name();
     }
 
-    /** A track through a view as one through the whole video; empty where all of it is hidden. */
-    public Optional<Track> inWhole(View view) {
-        List<TrackMask> all = new ArrayList<>(masks.size());
+    /** The frames from its first to its last one. */
+    public FrameRange span() {
+        return new FrameRange(masks.get(0).frame(), masks.get(masks.size() - 1).frame() + 1);
+    }
+
+    /**
+     * A track through a shot of a view as one through the whole video; empty where all of it is hidden.
+     *
+     * @param first the frame of the view at which the shot begins
+     */
+    public Optional<Track> inWhole(View view, int first, MaskSpill spill) {
+        MaskSpill.Builder whole = spill.builder();
         for (TrackMask mask : masks) {
-            Rle pixels = view.inWhole(mask.mask(), mask.frame());
+            Rle pixels = view.inWhole(mask.mask(), first + mask.frame());
             if (pixels.area() > 0 || mask.mask().area() == 0) {
-                view.span(mask.frame()).forEach(frame -> all.add(new TrackMask(frame, pixels, mask.score())));
+                view.span(first + mask.frame()).forEach(frame -> whole.add(new TrackMask(frame, pixels, mask.score())));
             }
         }
-        return all.isEmpty() ? Optional.empty() : Optional.of(new Track(id, score, all, named));
+        return Optional.of(whole.build()).filter(all -> !all.isEmpty()).map(all -> new Track(id, score, all, named));
     }
 }

@@ -15,7 +15,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * One identity per object across a shot.
@@ -27,12 +31,24 @@ import java.util.Optional;
  *       something ({@link Tracklet#isPartOfOneWith}).
  * </ol>
  *
- * <p>Between frames only run lengths are kept, and a mask on the grid of the flow for each tracklet that goes on.
+ * <p>A shot may last for days. So the second step is also taken every thousand frames, and what lies further back than a link can reach
+ * then settles: its masks go to a {@link MaskSpill}, and a tracklet that has ended becomes a track. Time and memory for a frame stay the same.
  */
 public final class TrackBuilder {
     /** IoU that a mask and a tracklet's last mask, carried along the flow, must exceed; the flow falls behind what is fast. */
     private static final double MIN_IOU = 0.15;
 
+    /** Frames from one settling to the next. */
+    private static final int WINDOW = 1000;
+
+    /** Frames that a tracklet is watched before it is linked; also the longest that an {@link Identity} lasts. */
+    private static final int WATCHED = 240;
+
+    /** Frames of the end of a tracklet that are left when another one may still be linked to it. */
+    private static final int COMPARED = 60;
+
+    private final MaskSpill spill;
+    private final List<Track> tracks = new ArrayList<>();
     private final MatchingConfig config;
     private final int power;
     private final boolean joinsParts;
@@ -41,19 +57,16 @@ public final class TrackBuilder {
     private final Map<Tracklet, GridMask> live = new LinkedHashMap<>();
 
     private final Map<Identity, Tracklet> identified = new HashMap<>();
-    private final List<Homography> camera = new ArrayList<>();
+    private final NavigableMap<Integer, Homography> camera = new TreeMap<>();
     private int frames;
 
     /**
-     * For masks whose scores are the confidence of a network or of a cut.
-     *
      * @param config masks of a score that is too low for it are left out by the caller
+     * @param power of the mean score of its masks in the score of a track
+     * @param spill takes the masks of the tracks
      */
-    public TrackBuilder(MatchingConfig config) {
-        this(config, 1, true);
-    }
-
-    private TrackBuilder(MatchingConfig config, int power, boolean joinsParts) {
+    TrackBuilder(MatchingConfig config, int power, boolean joinsParts, MaskSpill spill) {
+        this.spill = spill;
         this.joinsParts = joinsParts && config.relinkGap() > 0;
         this.config = config;
         this.power = power;
@@ -63,15 +76,15 @@ public final class TrackBuilder {
      * For the masks of the method that the settings name. Those of the default method score by their mean foreground probability. Even junk has
      * more than 0.5 of it, so its square is closer to the IoU.
      */
-    public static TrackBuilder of(PipelineConfig method, MatchingConfig config) {
+    public static TrackBuilder of(PipelineConfig method, MatchingConfig config, MaskSpill spill) {
         return method.prediction().named()
-                ? ofModel(config)
-                : new TrackBuilder(config, method.objectsByNetwork() ? 1 : 2, true);
+                ? ofModel(config, spill)
+                : new TrackBuilder(config, method.objectsByNetwork() ? 1 : 2, true, spill);
     }
 
     /** For the masks of a trained model. It has learned what belongs to one object, so two of its instances are never joined as parts. */
-    public static TrackBuilder ofModel(MatchingConfig config) {
-        return new TrackBuilder(config, 1, false);
+    public static TrackBuilder ofModel(MatchingConfig config, MaskSpill spill) {
+        return new TrackBuilder(config, 1, false, spill);
     }
 
     /**
@@ -85,7 +98,7 @@ public final class TrackBuilder {
         if (masks.frame() != frames) {
             throw new IllegalArgumentException("frame " + masks.frame() + " instead of " + frames);
         }
-        camera.add(motion.camera());
+        camera.put(frames, motion.camera());
         Optional<FlowField> back = motion.flow().backward();
         Optional<FlowField> grid = back.or(motion.flow()::forward);
         live.replaceAll((tracklet, mask) -> mask.carry(back));
@@ -125,6 +138,48 @@ public final class TrackBuilder {
             live.put(owner, cells.get(i));
         }
         frames++;
+        int reach = WATCHED + config.relinkGap() + config.maxGap() + COMPARED;
+        if (frames - camera.firstKey() == reach + WINDOW) {
+            link(frames - WATCHED);
+            settle(frames - reach);
+        }
+    }
+
+    /** Joins what belongs together among the tracklets that began before a frame. */
+    private void link(int before) {
+        Map<Boolean, List<Tracklet>> began =
+                tracklets.stream().collect(Collectors.partitioningBy(one -> one.first() < before));
+        List<Tracklet> linked = new TrackletLinker(config, frame -> Objects.requireNonNull(camera.get(frame)))
+                .link(Objects.requireNonNull(began.get(true)));
+        tracklets.clear();
+        tracklets.addAll(joinsParts ? joinParts(linked) : linked);
+        tracklets.addAll(began.get(false));
+        identified.replaceAll((identity, tracklet) -> tracklet.current());
+        Map<Tracklet, GridMask> expected = new LinkedHashMap<>(live);
+        live.clear();
+        expected.forEach((tracklet, mask) -> live.putIfAbsent(tracklet.current(), mask));
+    }
+
+    private void settle(int before) {
+        for (Tracklet one : tracklets) {
+            if (one.last() >= before) {
+                one.settle(before, spill);
+                continue;
+            }
+            // A shot that goes on asks for no fewer frames.
+            double score = one.score(power);
+            if (one.seen() >= fewestFrames() && score >= config.minTrackScore()) {
+                tracks.add(new Track(tracks.size() + 1, score, one.masks(spill), one.named()));
+            }
+            one.sightings().clear();
+        }
+        tracklets.removeIf(one -> one.sightings().isEmpty());
+        identified.values().removeIf(one -> one.sightings().isEmpty());
+        camera.headMap(before).clear();
+    }
+
+    private int fewestFrames() {
+        return Math.min(config.minTrackFrames(), Math.max(1, frames / 2));
     }
 
     /** By mask the tracklet that goes on with it, as far as there is one. */
@@ -158,17 +213,21 @@ public final class TrackBuilder {
 
     /** The tracks of the shot, the best first; to be called once, after the last frame. No pixel is in two tracks. */
     public List<Track> finish() {
-        int fewest = Math.min(config.minTrackFrames(), Math.max(1, frames / 2));
-        List<Tracklet> linked = new TrackletLinker(config, camera).link(tracklets);
-        List<Tracklet> best = (joinsParts ? joinParts(linked) : linked)
-                .stream()
-                        .filter(one -> one.seen() >= fewest && one.score(power) >= config.minTrackScore())
-                        .sorted(Comparator.comparingDouble((Tracklet one) -> one.score(power))
-                                .reversed())
-                        .toList();
-        List<Track> tracks = new ArrayList<>();
-        best.forEach(one -> tracks.add(new Track(tracks.size() + 1, one.score(power), one.masks(), one.named())));
-        return tracks;
+        link(frames);
+        settle(frames);
+        return ranked(tracks.stream()
+                .filter(track -> track.masks().size() >= fewestFrames())
+                .toList());
+    }
+
+    /** Numbers tracks from the best one on. */
+    static List<Track> ranked(List<Track> tracks) {
+        List<Track> numbered = new ArrayList<>(tracks.size());
+        tracks.stream()
+                .sorted(Comparator.comparingDouble(Track::score).reversed())
+                .forEachOrdered(track ->
+                        numbered.add(new Track(numbered.size() + 1, track.score(), track.masks(), track.named())));
+        return numbered;
     }
 
     /** Joins the tracklets that are parts of one object, the longest first. */

@@ -1,6 +1,9 @@
 package io.flowcut.activities.matching;
 
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.storage.ComputedList;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * A track's mask in one frame.
@@ -9,4 +12,14 @@ import io.flowcut.activities.mask.Rle;
  * @param mask the pixels, at the size of the frame
  * @param score quality score of the mask, in [0, 1]
  */
-public record TrackMask(int frame, Rle mask, double score) {}
+public record TrackMask(int frame, Rle mask, double score) {
+
+    /** How many masks of a track lie before a frame. */
+    public static int before(List<TrackMask> masks, int frame) {
+        if (masks instanceof MaskSpill.Paged paged) {
+            return paged.before(frame);
+        }
+        int at = Collections.binarySearch(ComputedList.of(masks, TrackMask::frame), frame);
+        return at >= 0 ? at : -at - 1;
+    }
+}

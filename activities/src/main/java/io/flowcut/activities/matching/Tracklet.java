@@ -6,6 +6,7 @@ import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.config.ClassNames;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,24 @@ final class Tracklet {
     private final Map<String, Double> votes = new TreeMap<>();
 
     private boolean whole;
+
+    /** What was seen before the sightings; null while that is nothing. */
+    private @Nullable Settled settled;
+
+    /** The tracklet that it became a part of. */
+    private @Nullable Tracklet joinedTo;
+
+    /** Sightings that nothing can change any more. Their masks may leave memory, and of the rest only sums are needed. */
+    private static final class Settled {
+        private final MaskSpill.Builder masks;
+        private int count;
+        private double scores;
+        private double stabilities;
+
+        Settled(MaskSpill spill) {
+            masks = spill.builder();
+        }
+    }
 
     void vote(FrameMask mask) {
         votes.merge(Objects.requireNonNullElse(mask.category(), ClassNames.NONE), mask.score(), Double::sum);
@@ -74,7 +93,11 @@ final class Tracklet {
      * tracklets of a long shot are.
      */
     boolean mayShareAnObjectWith(Tracklet other) {
-        return !whole && !other.whole && first() <= other.last() && other.first() <= last();
+        return !whole
+                && !other.whole
+                && !(hasSettled() && other.hasSettled())
+                && first() <= other.last()
+                && other.first() <= last();
     }
 
     /**
@@ -132,21 +155,45 @@ final class Tracklet {
         return (products - sumA * sumB / a.size()) / a.size();
     }
 
-    /** Takes all that is known of another one, which is used up. */
+    /** Takes all that is known of another one, which is used up. At most one of the two has settled. */
     void join(Tracklet other) {
+        other.joinedTo = this;
+        settled = settled == null ? other.settled : settled;
         identified.addAll(other.identified);
         whole |= other.whole;
         other.votes.forEach((name, vote) -> votes.merge(name, vote, Double::sum));
         other.sightings.values().forEach(this::see);
     }
 
-    /** By frame, at least one. */
+    /** This one, or the one that it has become a part of. */
+    Tracklet current() {
+        return joinedTo == null ? this : joinedTo.current();
+    }
+
+    /** Lets go of the sightings before a frame, but for their masks and scores. */
+    void settle(int before, MaskSpill spill) {
+        Collection<Sighting> old = sightings.headMap(before).values();
+        for (Sighting sighting : old) {
+            settled = settled == null ? new Settled(spill) : settled;
+            settled.masks.add(new TrackMask(sighting.frame(), sighting.mask(), sighting.score()));
+            settled.count++;
+            settled.scores += sighting.score();
+            settled.stabilities += sighting.stability();
+        }
+        old.clear();
+    }
+
+    boolean hasSettled() {
+        return settled != null;
+    }
+
+    /** Those that have not settled, by frame. {@link #first} and {@link #last} speak of these. */
     NavigableMap<Integer, Sighting> sightings() {
         return sightings;
     }
 
     int seen() {
-        return sightings.size();
+        return sightings.size() + (settled == null ? 0 : settled.count);
     }
 
     int first() {
@@ -163,8 +210,8 @@ final class Tracklet {
      * does not count.
      */
     double score(int power) {
-        double score = 0;
-        double stability = 0;
+        double score = settled == null ? 0 : settled.scores / seen();
+        double stability = settled == null ? 0 : settled.stabilities / seen();
         for (Sighting sighting : sightings.values()) {
             score += sighting.score() / seen();
             stability += sighting.stability() / seen();
@@ -172,11 +219,10 @@ final class Tracklet {
         return Math.min(1, Math.pow(score, power) * Math.sqrt(stability));
     }
 
-    /** Its masks by frame. */
-    List<TrackMask> masks() {
-        return sightings.values().stream()
-                .map(one -> new TrackMask(one.frame(), one.mask(), one.score()))
-                .toList();
+    /** All its masks by frame; it is used up. */
+    List<TrackMask> masks(MaskSpill spill) {
+        settle(Integer.MAX_VALUE, spill);
+        return Objects.requireNonNull(settled).masks.build();
     }
 
     /**

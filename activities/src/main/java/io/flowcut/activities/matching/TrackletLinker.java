@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 
 /**
  * Joins tracklets that are one object which was not seen for a while, the most alike pair first. The later one starts at
@@ -49,12 +50,12 @@ final class TrackletLinker {
 
     private final MatchingConfig config;
     /** The camera's motion from each frame to the next. */
-    private final List<Homography> camera;
+    private final IntFunction<Homography> camera;
 
     private final List<Described> tracklets = new ArrayList<>();
     private Best[] best = new Best[0];
 
-    TrackletLinker(MatchingConfig config, List<Homography> camera) {
+    TrackletLinker(MatchingConfig config, IntFunction<Homography> camera) {
         this.config = config;
         this.camera = camera;
     }
@@ -78,7 +79,7 @@ final class TrackletLinker {
 
         void describe() {
             colours = new double[ColourHistogram.BINS];
-            double[] areas = new double[tracklet.seen()];
+            double[] areas = new double[tracklet.sightings().size()];
             int step = Math.max(1, areas.length / COLOUR_SIGHTINGS);
             int samples = (areas.length + step - 1) / step;
             int index = 0;
@@ -176,7 +177,7 @@ final class TrackletLinker {
     private double likeness(Described earlier, Described later) {
         int start = later.whole.firstKey();
         Integer last = earlier.whole.lowerKey(start);
-        if (last == null || start - last > config.relinkGap()) {
+        if (last == null || later.tracklet.hasSettled() || start - last > config.relinkGap()) {
             return 0;
         }
         Integer next = earlier.whole.ceilingKey(start);
@@ -251,7 +252,7 @@ final class TrackletLinker {
         double v = y;
         double w = 1;
         for (int t = from; t < to; t++) {
-            double[] m = camera.get(t).values();
+            double[] m = camera.apply(t).values();
             double nextU = m[0] * u + m[1] * v + m[2] * w;
             double nextV = m[3] * u + m[4] * v + m[5] * w;
             w = m[6] * u + m[7] * v + m[8] * w;

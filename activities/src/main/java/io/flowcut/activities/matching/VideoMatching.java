@@ -1,16 +1,15 @@
 package io.flowcut.activities.matching;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.FrameMasksCodec;
 import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -19,17 +18,16 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoInfo;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.StreamSupport;
 
 /** The matching step: segments and tracks of one video from the masks of its chunks. */
 public final class VideoMatching {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 15;
+    public static final int VERSION = 16;
 
     /** What is added to the key for each artifact. */
     private static final String CHUNKS = ".chunks";
@@ -54,7 +52,7 @@ public final class VideoMatching {
      *
      * @param kept all that is to be kept with the tracks, so that a run with other settings finds it
      */
-    public record Sources(List<Chunk> coarseFlow, List<Chunk> masks, List<StepKey> kept) {}
+    public record Sources(List<Chunk> coarseFlow, List<Chunk> masks, Iterable<StepKey> kept) {}
 
     /** The records of some frames; those of a list are in the order of the video. */
     public record Chunk(FrameRange frames, StepKey key) {}
@@ -98,24 +96,9 @@ public final class VideoMatching {
         Optional<ArtifactRef> tracks = store.find(key + TRACKS);
         Optional<ArtifactRef> segments = store.find(key + SEGMENTS);
         return counts.isPresent() && chunks.isPresent() && tracks.isPresent() && segments.isPresent()
-                ? Optional.of(new Found(chunks.get(), tracks.get(), segments.get(), read(counts.get())))
+                ? Optional.of(new Found(
+                        chunks.get(), tracks.get(), segments.get(), StoredJson.read(store, counts.get(), Counts.class)))
                 : Optional.empty();
-    }
-
-    private Counts read(ArtifactRef counts) {
-        try {
-            return Json.COMPACT.readValue(store.read(counts), Counts.class);
-        } catch (IOException e) {
-            throw FlowCutException.storage(counts.uri(), "not a summary of " + STEP + ": " + e.getMessage(), e);
-        }
-    }
-
-    private ArtifactRef write(Object content) {
-        try {
-            return store.put("application/json", Json.COMPACT.writeValueAsBytes(content));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a summary that cannot be written: " + content, e);
-        }
     }
 
     private Found compute(
@@ -128,7 +111,8 @@ public final class VideoMatching {
         View view = View.of(video, store);
         List<Track> found = new ArrayList<>();
         int masks = 0;
-        try (JsonLines writer = new JsonLines(store);
+        try (MaskSpill spill = MaskSpill.beside(store, progress);
+                JsonLines writer = new JsonLines(store);
                 ChunkedRecords records = records(sources.masks());
                 VideoMotion motions = new VideoMotion(records(sources.coarseFlow()))) {
             SegmentBuilder segments =
@@ -136,7 +120,7 @@ public final class VideoMatching {
             for (int shot = 0; shot < shots.size(); shot++) {
                 int first = shots.get(shot);
                 int end = shot + 1 < shots.size() ? shots.get(shot + 1) : view.frames();
-                TrackBuilder builder = TrackBuilder.of(config, config.matching());
+                TrackBuilder builder = TrackBuilder.of(config, config.matching(), spill);
                 segments.cut();
                 for (int t = first; t < end; t++) {
                     FrameMasks frame = view.visible(
@@ -149,41 +133,27 @@ public final class VideoMatching {
                     progress.finished(t + 1);
                 }
                 builder.finish()
-                        .forEach(track -> later(track, first).inWhole(view).ifPresent(found::add));
+                        .forEach(track -> track.inWhole(view, first, spill).ifPresent(found::add));
             }
-            List<Track> tracks = ranked(found);
+            List<Track> tracks = TrackBuilder.ranked(found);
             Counts counts = new Counts(masks, tracks.size(), writer.count());
             // What the tracks were made from is kept as long as they are.
-            ArtifactRef kept = write(sources.kept().stream()
-                    .flatMap(source -> store.find(source.hex()).stream())
-                    .toList());
+            StepProgress listed = progress.tally("chunks listed");
+            Iterable<ArtifactRef> stored =
+                    () -> StreamSupport.stream(sources.kept().spliterator(), false)
+                            .flatMap(source -> {
+                                listed.finished(0);
+                                return store.find(source.hex()).stream();
+                            })
+                            .iterator();
+            ArtifactRef kept = StoredJson.write(store, stored);
             Found made = new Found(kept, JsonLines.store(store, tracks), writer.commit(), counts);
             store.link(key + CHUNKS, made.chunks());
             store.link(key + SEGMENTS, made.segments());
             store.link(key + TRACKS, made.tracks());
-            store.link(key, write(counts));
+            store.link(key, StoredJson.write(store, counts));
             return made;
         }
-    }
-
-    private static Track later(Track track, int frames) {
-        return new Track(
-                track.id(),
-                track.score(),
-                track.masks().stream()
-                        .map(mask -> new TrackMask(frames + mask.frame(), mask.mask(), mask.score()))
-                        .toList(),
-                track.named());
-    }
-
-    /** Numbered from the best one on. */
-    private static List<Track> ranked(List<Track> tracks) {
-        List<Track> numbered = new ArrayList<>(tracks.size());
-        tracks.stream()
-                .sorted(Comparator.comparingDouble(Track::score).reversed())
-                .forEachOrdered(track ->
-                        numbered.add(new Track(numbered.size() + 1, track.score(), track.masks(), track.named())));
-        return numbered;
     }
 
     private ChunkedRecords records(List<Chunk> chunks) {

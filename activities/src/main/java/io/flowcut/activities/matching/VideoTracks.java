@@ -1,14 +1,20 @@
 package io.flowcut.activities.matching;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * All tracks of a video.
@@ -22,11 +28,37 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
         tracks = List.copyOf(tracks);
     }
 
-    /** The tracks that were found in a video. */
+    /** The tracks that were found in a video. Those of a long one take space in the scratch folder for as long as they are referred to. */
     public static VideoTracks read(ArtifactStore store, VideoResult video) {
+        return read(store, video, new MaskSpill(store.spills(), () -> {}));
+    }
+
+    /** The same, for as long as a spill is open. */
+    public static VideoTracks read(ArtifactStore store, VideoResult video, MaskSpill spill) {
         VideoInfo info = video.info();
-        List<Track> tracks = JsonLines.read(store, video.tracks(), Track.class);
+        List<Track> tracks = new ArrayList<>();
+        try (JsonLines.Reader<Track> reader = open(store, video, spill)) {
+            reader.forEachRemaining(tracks::add);
+        }
         return new VideoTracks(info.source().videoId(), info.frames(), info.width(), info.height(), tracks);
+    }
+
+    /** Hands over one track after the other. The list of its masks is not to be kept. */
+    public static void forEach(
+            ArtifactStore store, VideoResult video, StepProgress progress, Consumer<Track> consumer) {
+        try (MaskSpill spill = MaskSpill.beside(store, progress);
+                JsonLines.Reader<Track> reader = open(store, video, spill)) {
+            while (reader.hasNext()) {
+                consumer.accept(reader.next());
+                spill.clear();
+            }
+        }
+    }
+
+    private static JsonLines.Reader<Track> open(ArtifactStore store, VideoResult video, MaskSpill spill) {
+        // A full disk or a stop, which the spill may meet, is no fault of the JSON.
+        ObjectReader tracks = Json.COMPACT.readerFor(Track.class).without(DeserializationFeature.WRAP_EXCEPTIONS);
+        return JsonLines.open(store, video.tracks(), tracks.withAttribute(MaskSpill.class, spill));
     }
 
     /** Stores other tracks for a video, and the training segments that they make. */

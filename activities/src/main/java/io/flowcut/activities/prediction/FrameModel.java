@@ -8,6 +8,7 @@ import io.flowcut.activities.mask.CoarseMasksCodec;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.MaskSpill;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackBuilder;
 import io.flowcut.activities.models.layers.Tensor;
@@ -154,7 +155,7 @@ record FrameModel(String digest, int height, int width, List<String> classes, Ne
     @Override
     public List<Track> tracks(ClipFrames clip, int maskWidth, int maskHeight, double minScore) {
         int size = 3 * width * height;
-        TrackBuilder tracks = TrackBuilder.ofModel(ALL_TRACKS);
+        TrackBuilder tracks = TrackBuilder.ofModel(ALL_TRACKS, MaskSpill.temporary());
         for (int t = 0; t < clip.rgb().length / size; t++) {
             RgbImage frame = new RgbImage(width, height, Arrays.copyOfRange(clip.rgb(), t * size, (t + 1) * size));
             List<FrameMask> masks = predict(List.of(frame), minScore).get(0).masks().stream()

@@ -8,6 +8,7 @@ import io.flowcut.activities.mask.CoarseMask;
 import io.flowcut.activities.mask.CoarseMasksCodec;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
+import io.flowcut.activities.matching.MaskSpill;
 import io.flowcut.activities.matching.TrackBuilder;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.step.FrameStep;
@@ -49,7 +50,7 @@ public final class VideoPredictor {
     private <I> VideoTracks process(VideoInfo video, FrameStep<I> step, FrameSource frames, Runnable alive) {
         MaskRefiner refiner = new MaskRefiner(
                 model instanceof FrameModel ? MaskRefiner.forFineMasks(CrfConfig.DEFAULT) : CrfConfig.DEFAULT);
-        TrackBuilder tracks = TrackBuilder.ofModel(MatchingConfig.DEFAULT);
+        TrackBuilder tracks = TrackBuilder.ofModel(MatchingConfig.DEFAULT, MaskSpill.temporary());
         for (int first = 0; first < video.frames(); first += config.batch()) {
             List<I> inputs = new ArrayList<>();
             for (int t = first; t < Math.min(video.frames(), first + config.batch()); t++) {

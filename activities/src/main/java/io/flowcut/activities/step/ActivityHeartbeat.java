@@ -1,5 +1,6 @@
 package io.flowcut.activities.step;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.flowcut.workflows.video.StepStats;
 import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.client.ActivityCanceledException;
@@ -73,6 +74,15 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     @Override
     public void done(StepStats soFar) {
         report(soFar);
+    }
+
+    /** One JSON object, which reads as either. */
+    private record Both(
+            @JsonUnwrapped StepStats stats, @JsonUnwrapped Work work) {}
+
+    @Override
+    public void done(StepStats soFar, Work meanwhile) {
+        report(new Both(soFar, meanwhile));
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.flowcut.activities.step;
 
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.RecordStore;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.workflows.video.FrameRange;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Records of a step over a whole video, from its chunks; one chunk is open at a time. Not thread-safe. */
 public final class ChunkedRecords implements AutoCloseable {
     private final RecordStore store;
-    private final Iterator<FrameRange> chunks;
-    private final Iterator<StepKey> keys;
+    private final List<FrameRange> chunks;
+    private final List<StepKey> keys;
+    private int next;
     private @Nullable Records open;
     private int left;
     private int skipped;
@@ -25,19 +26,19 @@ public final class ChunkedRecords implements AutoCloseable {
      */
     public <C> ChunkedRecords(
             int first, RecordStore store, List<C> chunks, Function<C, FrameRange> frames, Function<C, StepKey> key) {
-        List<C> wanted = chunks.stream()
-                .filter(chunk -> frames.apply(chunk).end() > first)
-                .toList();
         this.store = store;
-        this.chunks = wanted.stream().map(frames).iterator();
-        keys = wanted.stream().map(key).iterator();
-        skipped = first - frames.apply(wanted.get(0)).first();
+        this.chunks = ComputedList.of(chunks, frames);
+        keys = ComputedList.of(chunks, key);
+        while (this.chunks.get(next).end() <= first) {
+            next++;
+        }
+        skipped = first - this.chunks.get(next).first();
     }
 
     public byte[] next() {
         if (open == null) {
-            open = Records.open(store, keys.next());
-            left = chunks.next().size();
+            open = Records.open(store, keys.get(next));
+            left = chunks.get(next++).size();
         }
         for (; skipped > 0; skipped--, left--) {
             open.next();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -67,7 +68,7 @@ public final class FrameRunner {
      * Runs a step that needs all of its frames at once, on the calling thread. It takes too long for a process that is about to end.
      *
      * @param bytes memory that it takes, which is waited for
-     * @param step gives a record for each frame, and tells meanwhile how many are finished
+     * @param step gives a record for each frame, and tells before each call of its network how many are finished
      * @throws FlowCutException as {@link #run}
      */
     public StepStats runWhole(
@@ -82,8 +83,10 @@ public final class FrameRunner {
         }
         acquire(bytes, () -> progress.finished(0));
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            List<byte[]> records =
-                    step.apply(done -> progress.done(new StepStats(key.step(), done, 0, time.seconds())));
+            AtomicLong calls = new AtomicLong();
+            List<byte[]> records = step.apply(done -> progress.done(
+                    new StepStats(key.step(), done, 0, time.seconds()),
+                    new Work("calls of the network", calls.incrementAndGet(), 0)));
             store.write(key.hex(), out -> {
                 for (byte[] record : records) {
                     Records.append(out, record);

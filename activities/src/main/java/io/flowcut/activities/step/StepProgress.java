@@ -19,6 +19,11 @@ public interface StepProgress {
         finished(soFar.computed());
     }
 
+    /** The same for a step whose frames are finished all at once, with what it does meanwhile. */
+    default void done(StepStats soFar, Work meanwhile) {
+        done(soFar);
+    }
+
     /** Progress of the same step whose numbers are shown to users as {@link Work} of this kind. */
     default StepProgress counting(String what, long total) {
         return this;

@@ -43,13 +43,26 @@ public class ArtifactStore implements RecordStore {
     private final Location root;
     private final StorageListener listener;
 
+    private final Path spills;
+
     /** @param root the folder that all of the store lies in */
     public ArtifactStore(FileSystem files, Location root, StorageListener listener) {
+        this(files, root, listener, WorkFolder.parent());
+    }
+
+    /** @param spills see {@link #spills} */
+    ArtifactStore(FileSystem files, Location root, StorageListener listener, Path spills) {
+        this.spills = spills;
         this.files = files;
         this.root = root.path()
                 .map(path -> Location.of(path.toAbsolutePath().normalize()))
                 .orElse(root);
         this.listener = listener;
+    }
+
+    /** The folder of this machine for the {@link SpillFile} of an object that is too large for memory. */
+    public Path spills() {
+        return spills;
     }
 
     FileSystem files() {

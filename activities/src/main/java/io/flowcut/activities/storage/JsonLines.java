@@ -1,10 +1,8 @@
 package io.flowcut.activities.storage;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -22,12 +20,6 @@ import java.util.zip.GZIPOutputStream;
  */
 public final class JsonLines implements AutoCloseable {
     private static final String MEDIA_TYPE = "application/gzip";
-    /** Writes an object as it goes: the track of a long video is a line of a hundred megabytes. */
-    private static final ObjectWriter WRITER = Json.COMPACT
-            .writer()
-            .without(SerializationFeature.WRAP_EXCEPTIONS)
-            .withoutFeatures(JsonGenerator.Feature.AUTO_CLOSE_TARGET, JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM);
-
     private final ArtifactSink sink;
     private final OutputStream out;
     private int count;
@@ -50,10 +42,8 @@ public final class JsonLines implements AutoCloseable {
 
     public void write(Object object) {
         try {
-            WRITER.writeValue(out, object);
+            StoredJson.writeTo(out, object);
             out.write('\n');
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot be written as JSON: " + object, e);
         } catch (IOException e) {
             throw unwritable(e);
         }
@@ -86,10 +76,14 @@ public final class JsonLines implements AutoCloseable {
      * @throws FlowCutException of type Storage, here and from the iterator, when it cannot be read
      */
     public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, Class<T> type) {
+        return open(store, lines, Json.COMPACT.readerFor(type));
+    }
+
+    /** The same with a reader of the caller's. */
+    public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, ObjectReader objects) {
         InputStream stream = store.open(lines);
         try {
-            return new Reader<>(
-                    lines.uri(), Json.COMPACT.readerFor(type).readValues(new GZIPInputStream(stream, 1 << 16)));
+            return new Reader<>(lines.uri(), objects.readValues(new GZIPInputStream(stream, 1 << 16)));
         } catch (IOException e) {
             throw unreadable(lines.uri(), e);
         }

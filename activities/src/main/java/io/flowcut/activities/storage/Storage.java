@@ -54,8 +54,8 @@ public final class Storage implements AutoCloseable {
             connections.close();
             throw e;
         }
-        artifacts =
-                new ArtifactStore(root.path().isPresent() ? around.apply(new DiskFiles(true)) : files, root, listener);
+        artifacts = new ArtifactStore(
+                root.path().isPresent() ? around.apply(new DiskFiles(true)) : files, root, listener, options.scratch());
     }
 
     private Storage(ArtifactStore artifacts, Path scratch) {
@@ -68,7 +68,7 @@ public final class Storage implements AutoCloseable {
 
     /** Files of this machine beside an artifact store that is open already. */
     public static Storage local(ArtifactStore artifacts) {
-        return new Storage(artifacts, Path.of(System.getProperty("java.io.tmpdir"), "flowcut-scratch"));
+        return new Storage(artifacts, WorkFolder.parent().resolve("flowcut-scratch"));
     }
 
     /** What steps made. */

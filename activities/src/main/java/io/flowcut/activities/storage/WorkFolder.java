@@ -13,9 +13,13 @@ public final class WorkFolder implements AutoCloseable {
         try {
             path = Files.createTempDirectory("flowcut-");
         } catch (IOException e) {
-            throw FlowCutException.storage(
-                    System.getProperty("java.io.tmpdir"), "no folder can be made there: " + e.getMessage(), e);
+            throw FlowCutException.storage(parent().toString(), "no folder can be made there: " + e.getMessage(), e);
         }
+    }
+
+    /** The system's folder for temporary files. */
+    public static Path parent() {
+        return Path.of(System.getProperty("java.io.tmpdir"));
     }
 
     /** Where it lies. */

@@ -9,6 +9,7 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -115,7 +116,7 @@ final class Choices {
             throw FlowCutException.badInput(file.toString(), "the mask is empty: all of it is black");
         }
         Box all = new Box(0, 0, image.width(), image.height());
-        return VideoIndex.writeJson(
+        return StoredJson.write(
                 storage.artifacts(),
                 Rle.encode(BinaryMask.where(all.width(), all.height(), all, i -> 2 * level.applyAsInt(i) > brightest)));
     }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.video;
 
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.Optional;
 
@@ -23,7 +24,7 @@ public final class EarlierReading {
         if (now.digest().equals(digest)) {
             return Optional.of(now);
         }
-        return VideoIndex.readJson(store, now.index(), VideoIndex.class)
+        return StoredJson.read(store, now.index(), VideoIndex.class)
                 .earlier(digest)
                 .map(index -> new VideoInfo(
                         now.source(),
@@ -31,7 +32,7 @@ public final class EarlierReading {
                         now.frames(),
                         width,
                         height,
-                        VideoIndex.writeJson(store, index),
+                        StoredJson.write(store, index),
                         now.warnings()));
     }
 }

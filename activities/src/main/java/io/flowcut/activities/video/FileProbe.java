@@ -77,7 +77,10 @@ final class FileProbe {
             FrameSize size = decoder.size();
             VideoProber.checkSize(file, size.width(), size.height());
             // A conversion shows here, not hours later, when a pixel format is beyond FFmpeg's scaler.
-            decoder.image(size.within(WorkingFrames.REDUCED), false);
+            try (DecodedFrame first = DecodedFrame.of(decoder);
+                    PictureConverter converter = new PictureConverter()) {
+                first.image(converter, size.within(WorkingFrames.REDUCED), false, file);
+            }
             Optional<ToneMap> hdr = ToneMap.of(decoder.frame());
             double aspect = decoder.pixelAspect();
             Optional<Survey> survey = Optional.of(new Survey())
@@ -88,13 +91,14 @@ final class FileProbe {
             if (effort == Effort.DECODE || decoder.isRaw() || !list(path, decoder.timestamp())) {
                 decode(decoder, survey);
             }
+            timestamps = Arrays.copyOf(timestamps, frames);
             int[] timeBase = decoder.timeBase();
             Function<@Nullable String, VideoIndex.File> index = mirrored -> new VideoIndex.File(
                     entry.size(),
                     entry.modified().toEpochMilli(),
                     timeBase[0],
                     timeBase[1],
-                    Arrays.copyOf(timestamps, frames),
+                    timestamps,
                     keyFrames.stream().toArray(),
                     seekable,
                     mirrored,
@@ -183,7 +187,7 @@ final class FileProbe {
 
     private void note(long timestamp, boolean key) {
         if (frames == timestamps.length) {
-            timestamps = Arrays.copyOf(timestamps, 2 * frames);
+            timestamps = Arrays.copyOf(timestamps, frames + frames / 4);
         }
         seekable &= timestamp != Long.MIN_VALUE && (frames == 0 || timestamp > timestamps[frames - 1]);
         timestamps[frames] = timestamp;

@@ -15,6 +15,12 @@ public interface FrameSource extends AutoCloseable {
     /** Name of a frame, for mask files: the input's file name without its ending, or the index with five digits. */
     String name(int index);
 
+    /** The name of a frame that has none of its own. */
+    static String numbered(int index) {
+        String digits = Integer.toString(index);
+        return "0".repeat(Math.max(0, 5 - digits.length())) + digits;
+    }
+
     @Override
     void close();
 }

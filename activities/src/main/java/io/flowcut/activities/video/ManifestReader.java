@@ -8,6 +8,7 @@ import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Redaction;
 import io.flowcut.activities.storage.SpelledPath;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.video.VideoIds.Found;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
@@ -186,7 +187,7 @@ final class ManifestReader {
                             Location.of(SpelledPath.onDisk(path.resolve(name))).name())
                     .orElse(name));
         }
-        return Optional.of(VideoIndex.writeJson(storage.artifacts(), names));
+        return Optional.of(StoredJson.write(storage.artifacts(), names));
     }
 
     /** Whether a name stays in its folder on any system. */

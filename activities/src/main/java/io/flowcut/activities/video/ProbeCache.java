@@ -3,6 +3,7 @@ package io.flowcut.activities.video;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
@@ -59,7 +60,7 @@ final class ProbeCache {
         Optional<ArtifactRef> index = store.find(key(INDEX, state));
         Optional<ArtifactRef> distinct = store.find(key(DISTINCT, state));
         return store.find(state.key)
-                .map(probed -> VideoIndex.readJson(store, probed, VideoProber.Probed.class))
+                .map(probed -> StoredJson.read(store, probed, VideoProber.Probed.class))
                 .filter(probed -> index.isPresent() && (distinct.isPresent() || probed.viewDigest() == null))
                 .map(probed -> probed.info(source, index.get(), distinct));
     }
@@ -69,7 +70,7 @@ final class ProbeCache {
         if (state.settled) {
             store.link(key(INDEX, state), index);
             distinct.ifPresent(found -> store.link(key(DISTINCT, state), found));
-            store.link(state.key, VideoIndex.writeJson(store, probed));
+            store.link(state.key, StoredJson.write(store, probed));
         }
     }
 

@@ -3,6 +3,7 @@ package io.flowcut.activities.video;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 
 /**
@@ -25,7 +26,7 @@ final class RecentIndices {
     static VideoIndex read(ArtifactStore store, ArtifactRef ref) {
         VideoIndex index = indices.getIfPresent(ref);
         if (index == null) {
-            index = VideoIndex.readJson(store, ref, VideoIndex.class);
+            index = StoredJson.read(store, ref, VideoIndex.class);
             if (ref.size() >= LONG) {
                 indices.put(ref, index);
             }

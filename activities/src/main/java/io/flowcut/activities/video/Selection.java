@@ -5,6 +5,7 @@ import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Area;
@@ -142,8 +143,7 @@ final class Selection {
             View.paint(area, mask, value);
             return;
         }
-        Rle drawn =
-                VideoIndex.readJson(store, Objects.requireNonNull(choice.masks().get(shape)), Rle.class);
+        Rle drawn = StoredJson.read(store, Objects.requireNonNull(choice.masks().get(shape)), Rle.class);
         if (drawn.width() != size.width() || drawn.height() != size.height()) {
             throw FlowCutException.badInput(
                     file,

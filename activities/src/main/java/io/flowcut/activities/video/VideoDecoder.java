@@ -1,6 +1,5 @@
 package io.flowcut.activities.video;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import org.bytedeco.ffmpeg.avcodec.AVCodec;
@@ -27,7 +26,6 @@ final class VideoDecoder implements AutoCloseable {
     private final VideoContainer container;
     private final AVPacket packet;
     private final AVFrame picture;
-    private final PictureConverter converter;
     private AVCodecContext codec;
     private Orientation orientation;
     private boolean flushing;
@@ -47,7 +45,6 @@ final class VideoDecoder implements AutoCloseable {
         container = new VideoContainer(path, name);
         packet = avcodec.av_packet_alloc();
         picture = avutil.av_frame_alloc();
-        converter = new PictureConverter();
         codec = new AVCodecContext(null);
         boolean opened = false;
         try (PointerScope scope = new PointerScope()) {
@@ -175,19 +172,6 @@ final class VideoDecoder implements AutoCloseable {
         return orientation.swapsSides() ? 1 / stored : stored;
     }
 
-    /**
-     * The decoded frame, as players show it.
-     *
-     * @param size what it is scaled to, upright
-     */
-    RgbImage image(FrameSize size, boolean toneMapped) {
-        try {
-            return orientation.apply(converter.convert(picture, size.turned(orientation), toneMapped));
-        } catch (IllegalStateException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": " + e.getMessage(), e);
-        }
-    }
-
     /** The decoded frame as FFmpeg has it, not turned; the next one takes its place. */
     AVFrame frame() {
         return picture;
@@ -210,7 +194,6 @@ final class VideoDecoder implements AutoCloseable {
 
     @Override
     public void close() {
-        converter.close();
         avutil.av_frame_free(picture);
         avcodec.av_packet_free(packet);
         if (!codec.isNull()) {

@@ -3,16 +3,14 @@ package io.flowcut.activities.video;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -221,48 +219,36 @@ public sealed interface VideoIndex {
 
     /** The same, with frames whose longer side has at most {@code longest} pixels. */
     static FrameSource open(VideoInfo info, Storage storage, int longest) {
+        return open(info, storage, longest, SharedDecoders.unshared());
+    }
+
+    /** The same, with decoders that other readers use as well. */
+    static FrameSource open(VideoInfo info, Storage storage, int longest, SharedDecoders decoders) {
         Location place = Location.of(info.source().uri());
         VideoIndex index = RecentIndices.read(storage.artifacts(), info.index());
         if (index.frames() != info.frames()) {
             throw FlowCutException.badInput(place.toString(), "the index belongs to another video");
         }
         if (index instanceof Distinct distinct) {
-            return new ViewFrames(side -> open(distinct.of(info), storage, side), distinct.view(info), longest);
+            return new ViewFrames(
+                    side -> open(distinct.of(info), storage, side, decoders), distinct.view(info), longest);
         }
         return index instanceof Folder folder
                 ? new FolderFrames(storage, place, info, folder, longest)
-                : new FileFrames(storage, place, info, (File) index, longest);
+                : new FileFrames(storage, place, info, (File) index, longest, decoders);
     }
 
     /** How fast a video runs; empty for a folder of frames, and for a file whose time stamps do not say. */
     static OptionalDouble framesPerSecond(VideoInfo info, ArtifactStore store) {
-        return readJson(store, info.index(), VideoIndex.class) instanceof File file
+        return StoredJson.read(store, info.index(), VideoIndex.class) instanceof File file
                 ? file.rate()
                 : OptionalDouble.empty();
     }
 
     /** Width over height of a pixel, as players show it. */
     static double pixelAspect(VideoInfo info, ArtifactStore store) {
-        return readJson(store, info.index(), VideoIndex.class) instanceof File file && file.pixelAspect() > 0
+        return StoredJson.read(store, info.index(), VideoIndex.class) instanceof File file && file.pixelAspect() > 0
                 ? file.pixelAspect()
                 : 1;
-    }
-
-    /** Stores an index, a list of frame names, or what else the probe notes. */
-    static ArtifactRef writeJson(ArtifactStore store, Object value) {
-        try {
-            return store.put("application/json", Json.COMPACT.writeValueAsBytes(value));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the result of a probe cannot be written as JSON", e);
-        }
-    }
-
-    /** Reads back what was stored; anything else is a failure of type Storage. */
-    static <T> T readJson(ArtifactStore store, ArtifactRef ref, Class<T> type) {
-        try {
-            return Json.COMPACT.readValue(store.read(ref), type);
-        } catch (IOException e) {
-            throw FlowCutException.storage(ref.uri(), "not what a probe writes", e);
-        }
     }
 }

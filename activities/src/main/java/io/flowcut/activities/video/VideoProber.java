@@ -5,6 +5,7 @@ import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -192,7 +193,7 @@ public final class VideoProber {
         Map<String, FileSystem.Entry> found = new HashMap<>();
         storage.files().list(folder, entry -> found.put(entry.location().name(), entry));
         List<String> names = source.frameList()
-                .map(list -> List.of(VideoIndex.readJson(store, list, String[].class)))
+                .map(list -> List.of(StoredJson.read(store, list, String[].class)))
                 .orElseGet(() -> FolderListing.of(storage.files(), folder, found.values())
                         .frames(storage.files(), folder));
         if (names.isEmpty()) {

@@ -64,7 +64,8 @@ public final class View {
             int[] all = IntStream.range(0, video.frames()).toArray();
             return new View(all, Layout.whole(all, all.length, video.width(), video.height()));
         }
-        return VideoIndex.readJson(store, video.distinct().get().index(), VideoIndex.Distinct.class)
+        return ((VideoIndex.Distinct)
+                        RecentIndices.read(store, video.distinct().get().index()))
                 .view(video);
     }
 

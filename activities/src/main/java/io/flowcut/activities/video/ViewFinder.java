@@ -4,6 +4,7 @@ import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.Area;
@@ -40,7 +41,7 @@ final class ViewFinder {
                 whole.index().frames(),
                 whole.size().width(),
                 whole.size().height(),
-                VideoIndex.writeJson(storage.artifacts(), whole.index()),
+                StoredJson.write(storage.artifacts(), whole.index()),
                 List.of());
     }
 
@@ -92,16 +93,14 @@ final class ViewFinder {
                 && !toneMapped;
         Optional<ArtifactRef> view = plain && places.length == video.frames()
                 ? Optional.empty()
-                : Optional.of(VideoIndex.writeJson(
+                : Optional.of(StoredJson.write(
                         storage.artifacts(),
                         new VideoIndex.Distinct(
                                 video.digest(), video.index(), video.frames(), places, plain ? null : layout)));
         // The video keeps its digest, for corrections are bound to that; the keys of all steps follow from this one.
         Sha256 digest = new Sha256().text("distinct " + RepeatFinder.VERSION).text(video.digest());
         if (!plain) {
-            digest.text(Json.COMPACT
-                    .valueToTree(List.of(VERSION, places, layout, toneMapped))
-                    .toString());
+            digest.text(Json.text(List.of(VERSION, places, layout, toneMapped)));
         }
         List<String> warnings = new ArrayList<>(VideoProber.warnings(
                 layout.labelled().count(),

@@ -21,13 +21,25 @@ public final class WorkingFrames {
 
     /** Opens a video as {@link VideoIndex#open} does, with frames of the size that {@link #of} says. */
     public static FrameSource open(VideoInfo video, Storage storage) {
+        return open(video, storage, SharedDecoders.unshared());
+    }
+
+    /** The same for a reader that reduces frames to a longer side anyway. They may have that size, which saves time. */
+    public static FrameSource toReduce(VideoInfo video, Storage storage, int longest) {
+        return isLarge(video) ? open(video, storage) : VideoIndex.open(video, storage, longest);
+    }
+
+    /** The same as the first, with decoders that other readers use as well. */
+    public static FrameSource open(VideoInfo video, Storage storage, SharedDecoders decoders) {
         if (isLarge(video)) {
             return new ReducedFrames(video, storage, REDUCED);
         }
         // A small region of a large video needs the same large decoder.
         boolean ofLarge = RecentIndices.read(storage.artifacts(), video.index()) instanceof VideoIndex.Distinct view
                 && isLarge(view.of(video));
-        return ofLarge ? new ReducedFrames(video, storage, LARGEST) : VideoIndex.open(video, storage);
+        return ofLarge
+                ? new ReducedFrames(video, storage, LARGEST)
+                : VideoIndex.open(video, storage, Integer.MAX_VALUE, decoders);
     }
 
     /** The video with the size of the frames that are worked on. */

@@ -9,6 +9,7 @@ import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.PalettePng;
 import io.flowcut.activities.dataset.benchmark.DatasetOpener;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
+import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.LabelMap;
 import io.flowcut.activities.mask.Rle;
@@ -50,8 +51,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -152,6 +155,23 @@ class DatasetStepsTest {
                 read.videos().get(1),
                 track -> track.masks().forEach(mask -> found.add(track.id() + " " + mask.frame())));
         assertThat(found).containsExactly("1 3", "1 4", "2 6000", "2 6001", "3 11999");
+    }
+
+    @Test
+    @Tag("slow")
+    void aTrackThatIsCutIntoPartsIsReadAsOne() throws IOException {
+        int[] frames = IntStream.range(0, 12_000).filter(frame -> frame % 7 > 0).toArray();
+        List<Track> tracks = new ArrayList<>(List.of(track(1, frames)));
+        IntStream.range(2, 900).forEach(id -> tracks.add(track(id, 12 * id)));
+        assemble(record(List.of(outcome(0, result("long", 12_000, tracks)))));
+
+        assertThat(VisFile.open(out.resolve("annotations.json")).annotations())
+                .filteredOn(annotation -> annotation.trackId() == 1)
+                .hasSizeGreaterThan(1);
+        LabelledDataset read = new DatasetOpener(Optional.empty()).open(out);
+        assertThat(read.tracks(read.videos().get(0)))
+                .extracting(LabelledDataset.LabelledTrack::masks)
+                .isEqualTo(tracks.stream().map(Track::masks).toList());
     }
 
     private static Track track(int id, int... frames) {

@@ -291,6 +291,24 @@ class RleTest {
     }
 
     @Test
+    void aResizedMaskHasThePixelsUnderItsCentres() {
+        Random random = new Random(5);
+        for (int run = 0; run < 300; run++) {
+            int[] sides = random.ints(4, 1, 24).toArray();
+            double share = random.nextDouble();
+            BinaryMask mask = BinaryMask.where(
+                    sides[0], sides[1], new Box(0, 0, sides[0], sides[1]), pixel -> random.nextDouble() < share);
+            BinaryMask expected = BinaryMask.where(sides[2], sides[3], new Box(0, 0, sides[2], sides[3]), pixel -> {
+                int x = (int) ((pixel % sides[2] + 0.5) * sides[0] / sides[2]);
+                int y = (int) ((Math.floorDiv(pixel, sides[2]) + 0.5) * sides[1] / sides[3]);
+                return mask.pixels()[y * sides[0] + x] != 0;
+            });
+
+            assertThat(Rle.encode(mask).resized(sides[2], sides[3])).isEqualTo(Rle.encode(expected));
+        }
+    }
+
+    @Test
     void aMaskAtAnotherSizeCoversTheSamePart() {
         BinaryMask mask = BinaryMask.empty(4, 3);
         mask.pixels()[4 + 2] = 1;

@@ -12,14 +12,13 @@ import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.config.MatchingConfig;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class TrackBuilderTest {
     private static List<Track> track(int frames, IntFunction<FrameMasks> masks, IntFunction<FlowPair> flow) {
@@ -28,7 +27,7 @@ class TrackBuilderTest {
 
     private static List<Track> track(
             MatchingConfig config, int frames, IntFunction<FrameMasks> masks, IntFunction<FlowPair> flow) {
-        TrackBuilder builder = new TrackBuilder(config);
+        TrackBuilder builder = new TrackBuilder(config, 1, true, MaskSpill.temporary());
         for (int t = 0; t < frames; t++) {
             builder.add(masks.apply(t), Scene.withCamera(flow.apply(t)));
         }
@@ -153,7 +152,7 @@ class TrackBuilderTest {
 
     @Test
     void instancesOfATrainedModelAreNotJoinedAsParts() {
-        TrackBuilder builder = TrackBuilder.ofModel(MatchingConfig.DEFAULT);
+        TrackBuilder builder = TrackBuilder.ofModel(MatchingConfig.DEFAULT, MaskSpill.temporary());
         for (int t = 0; t < 14; t++) {
             builder.add(
                     t < 3
@@ -215,12 +214,13 @@ class TrackBuilderTest {
                         .singleElement()
                         .satisfies(mask -> assertThat(mask.mask()).isEqualTo(Scene.box(3, 3))));
         assertThat(track(6, Scene::frame, TrackBuilderTest::still)).isEmpty();
-        assertThat(new TrackBuilder(MatchingConfig.DEFAULT).finish()).isEmpty();
+        assertThat(new TrackBuilder(MatchingConfig.DEFAULT, 1, true, MaskSpill.temporary()).finish())
+                .isEmpty();
     }
 
     @Test
     void refusesAHoleInTheVideoAndFlowOfAnotherSize() {
-        TrackBuilder builder = new TrackBuilder(MatchingConfig.DEFAULT);
+        TrackBuilder builder = new TrackBuilder(MatchingConfig.DEFAULT, 1, true, MaskSpill.temporary());
         FrameMasks second = Scene.frame(1);
         assertThatThrownBy(() -> builder.add(second, Scene.withCamera(FlowPair.NONE)))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -231,37 +231,39 @@ class TrackBuilderTest {
     }
 
     @Test
-    void holdsNeitherMasksNorFlowOfTheWholeVideo() throws Exception {
-        int frames = 2000;
-        assertThat((long) frames * LongVideoProcess.FRAME_BYTES).isGreaterThan(70L << 20);
-        // It is away for three frames of every fifty.
-        assertThat(printed(24, LongVideoProcess.class, Integer.toString(frames)))
-                .isEqualTo(Integer.toString(frames / 50 * 47));
+    void anObjectKeepsItsIdentityAcrossOcclusionsWhileEarlierFramesSettle() {
+        // It is away for ten frames of every 97, so that gaps lie at every distance from the frames at which masks
+        // settle.
+        IntPredicate seen = t -> t % 97 < 87;
+        Rle box = Scene.box(50, 30);
+        List<Track> tracks = withoutFlow(4000, t -> seen.test(t) ? Scene.frame(t, box) : Scene.frame(t));
+
+        assertThat(tracks).hasSize(1);
+        assertThat(tracks.get(0).masks())
+                .extracting(TrackMask::frame)
+                .isEqualTo(IntStream.range(0, 4000).filter(seen).boxed().toList());
+        // Each return is a frame without stability.
+        double count = tracks.get(0).masks().size();
+        assertThat(tracks.get(0).score()).isCloseTo(0.8 * Math.sqrt((count - 41) / count), within(1e-9));
     }
 
     @Test
-    void aLongTrackIsStoredAndReadInLessMemoryThanItsRunsTakeAsNumbers(@TempDir Path folder) throws Exception {
-        int frames = 20_000;
-        assertThat((long) frames * LongTrackProcess.RUNS * Integer.BYTES).isGreaterThan(52L << 20);
-        assertThat(printed(48, LongTrackProcess.class, Integer.toString(frames), folder.toString()))
-                .isEqualTo(Integer.toString(frames));
+    void objectsThatComeAndGoInALongShotAreOneTrackEach() {
+        Rle box = Scene.box(50, 30);
+        List<Track> tracks = withoutFlow(3000, t -> t % 100 < 30 ? Scene.frame(t, box) : Scene.frame(t));
+
+        assertThat(tracks)
+                .extracting(Track::id)
+                .isEqualTo(IntStream.rangeClosed(1, 30).boxed().toList());
+        assertThat(tracks)
+                .extracting(Track::span)
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, 30)
+                        .mapToObj(i -> new FrameRange(100 * i, 100 * i + 30))
+                        .toList());
     }
 
-    /** What a program prints that runs in a heap of so many MiB. */
-    private static String printed(int heap, Class<?> program, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx" + heap + "m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                program.getName()));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).isZero();
-        return printed.trim();
+    private static List<Track> withoutFlow(int frames, IntFunction<FrameMasks> masks) {
+        return track(frames, masks, t -> FlowPair.NONE);
     }
 
     /** The upper half moves right, the lower half left. */

@@ -4,6 +4,7 @@ import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
@@ -159,7 +160,7 @@ class FrameFolderTest {
     void aFrameListChoosesAndOrders() {
         frames(4, "png");
         VideoSource source = new VideoSource(
-                "clip", folder.toUri().toString(), Optional.of(VideoIndex.writeJson(store, List.of("3.png", "1.png"))));
+                "clip", folder.toUri().toString(), Optional.of(StoredJson.write(store, List.of("3.png", "1.png"))));
         VideoInfo info = prober.probe(source);
         assertThat(info.frames()).isEqualTo(2);
         try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
@@ -168,7 +169,7 @@ class FrameFolderTest {
                     .isEqualTo(Pictures.moving(80, 64, 1, 1, 1).pixels());
         }
         VideoSource missing = new VideoSource(
-                "clip", folder.toUri().toString(), Optional.of(VideoIndex.writeJson(store, List.of("3.png", "7.png"))));
+                "clip", folder.toUri().toString(), Optional.of(StoredJson.write(store, List.of("3.png", "7.png"))));
         badInput(() -> prober.probe(missing), "7.png", "missing");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.workflows.video.VideoInfo;
@@ -80,7 +81,7 @@ class FrameKindsTest {
         Path file = Pictures.write(Pictures.moving(96, 64, 0, 1, 1), folder.resolve("0.jpg"));
         Files.write(file, withOrientation(Files.readAllBytes(file), 6));
         VideoInfo turned = probe();
-        VideoIndex.Folder index = VideoIndex.readJson(store, turned.index(), VideoIndex.Folder.class);
+        VideoIndex.Folder index = StoredJson.read(store, turned.index(), VideoIndex.Folder.class);
         String before = new VideoIndex.Folder(index.files(), null).digest();
         assertThat(turned.digest()).isNotEqualTo(before);
         VideoInfo earlier = EarlierReading.of(turned, before, 96, 64, store).orElseThrow();

@@ -2,6 +2,7 @@ package io.flowcut.activities.video;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.workflows.ArtifactRef;
 import java.util.stream.LongStream;
@@ -12,7 +13,7 @@ class RecentIndicesTest {
 
     private ArtifactRef index(int frames) {
         long[] timestamps = LongStream.range(0, frames).toArray();
-        return VideoIndex.writeJson(
+        return StoredJson.write(
                 store, new VideoIndex.File(1, 1, 1, 30, timestamps, new int[] {0}, true, null, false, 0));
     }
 

@@ -7,6 +7,7 @@ import io.flowcut.activities.step.Work;
 import io.flowcut.activities.step.WorkProgress;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bytedeco.ffmpeg.global.avutil;
 import org.bytedeco.javacpp.Pointer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +76,7 @@ class VideoFileTest {
     }
 
     @Test
+    @Tag("slow")
     void theSharedClipDecodes() {
         Path clip = Golden.shared().resolve("data/running_car.mp4");
         List<Work> seen = new ArrayList<>();
@@ -138,7 +141,7 @@ class VideoFileTest {
                 .at(times)
                 .write(folder.resolve("v.mkv"), times.length);
         VideoInfo info = prober.probe(source(file));
-        VideoIndex.File index = VideoIndex.readJson(store, info.index(), VideoIndex.File.class);
+        VideoIndex.File index = StoredJson.read(store, info.index(), VideoIndex.File.class);
         double unit = 1e6 * index.timeBaseNumerator() / index.timeBaseDenominator();
         for (int k = 0; k < times.length; k++) {
             assertThat(Math.round(index.timestamps()[k] * unit)).isEqualTo(times[k]);

@@ -11,8 +11,11 @@ import io.flowcut.activities.dataset.MaskOverlay;
 import io.flowcut.activities.dataset.PictureSheet;
 import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.MaskSpill;
+import io.flowcut.activities.matching.MasksByFrame;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.video.FrameSource;
@@ -58,17 +61,20 @@ public final class HtmlReport {
     private static final int HISTOGRAM_BINS = 20;
 
     /** Longer side of a picture on the page, in pixels. */
-    private static final int SIDE = 640;
+    public static final int SIDE = 640;
 
     private final Function<VideoInfo, FrameSource> opener;
     private final Function<VideoInfo, Corrections> checked;
+    private final StepProgress progress;
     private final ObjectMapper json;
 
     /**
      * @param opener opens the frames of a video
      * @param checked says what people corrected in a video
      */
-    public HtmlReport(Function<VideoInfo, FrameSource> opener, Function<VideoInfo, Corrections> checked) {
+    public HtmlReport(
+            Function<VideoInfo, FrameSource> opener, Function<VideoInfo, Corrections> checked, StepProgress progress) {
+        this.progress = progress;
         this.opener = opener;
         this.checked = checked;
         JsonFactory factory = new JsonFactory();
@@ -137,16 +143,21 @@ public final class HtmlReport {
         out.writeArrayFieldStart("videos");
         PictureSheet sheet = new PictureSheet();
         int number = 0;
+        boolean unlisted = false;
         for (VideoResult video : videos) {
-            VideoTracks tracks = VideoTracks.read(store, video);
-            tracks.tracks().forEach(track -> track.masks().forEach(mask -> count(histogram, mask.score())));
-            if (number < shown) {
-                try (FrameSource frames = opener.apply(video.info())) {
-                    Corrections corrections = checked.apply(video.info());
-                    new VideoSection(video, tracks.tracks(), corrections, View.of(video.info(), store), SIDE)
-                            .write(out, frames, pictures);
-                    if (number % ((shown + SHEET - 1) / SHEET) == 0) {
-                        addTo(sheet, tracks, video.info().labelled(), frames, Math.max(1, SHEET / shown));
+            try (MaskSpill spill = MaskSpill.beside(store, progress)) {
+                VideoTracks tracks = VideoTracks.read(store, video, spill);
+                tracks.tracks().forEach(track -> track.masks().forEach(mask -> count(histogram, mask.score())));
+                if (number < shown) {
+                    List<Integer> images = VideoSection.spread(video.info().labelled(), pictures);
+                    List<Track> listed = VideoSection.listed(tracks.tracks(), images);
+                    unlisted |= listed.size() < tracks.tracks().size();
+                    try (FrameSource frames = opener.apply(video.info())) {
+                        new VideoSection(video, listed, checked.apply(video.info()), View.of(video.info(), store), SIDE)
+                                .write(out, frames, images);
+                        if (number % ((shown + SHEET - 1) / SHEET) == 0) {
+                            addTo(sheet, tracks, video.info().labelled(), frames, Math.max(1, SHEET / shown));
+                        }
                     }
                 }
             }
@@ -156,7 +167,7 @@ public final class HtmlReport {
         out.writeFieldName("histogram");
         out.writeArray(histogram, 0, histogram.length);
         out.writeArrayFieldStart("notes");
-        for (String note : notes(labelled, shown)) {
+        for (String note : notes(labelled, shown, unlisted)) {
             out.writeString(note);
         }
         out.writeEndArray();
@@ -168,21 +179,18 @@ public final class HtmlReport {
     private static void addTo(
             PictureSheet sheet, VideoTracks tracks, LabelledFrames labelled, FrameSource frames, int most) {
         int count = Math.min(labelled.count(), most);
+        MasksByFrame<Track> masks = new MasksByFrame<>(tracks.tracks(), Track::masks);
         for (int i = 0; i < count; i++) {
-            int frame = labelled.frame((2 * i + 1) * labelled.count() / (2 * count));
+            int frame = labelled.frame((int) ((2L * i + 1) * labelled.count() / (2 * count)));
             RgbImage picture = frames.read(frame);
             MaskOverlay labels = new MaskOverlay(picture.buffered());
             Map<Rle, String> names = new LinkedHashMap<>();
-            for (Track track : tracks.tracks()) {
-                track.masks().stream()
-                        .filter(mask -> mask.frame() == frame)
-                        .map(mask -> mask.mask().resized(picture.width(), picture.height()))
-                        .forEach(mask -> {
-                            labels.add(track.id(), mask);
-                            if (track.named() != null && mask.area() > 0) {
-                                names.put(mask, track.className());
-                            }
-                        });
+            for (MasksByFrame.Seen<Track> seen : masks.at(frame)) {
+                Rle mask = seen.mask().mask().resized(picture.width(), picture.height());
+                labels.add(seen.track().id(), mask);
+                if (seen.track().named() != null && mask.area() > 0) {
+                    names.put(mask, seen.track().className());
+                }
             }
             BufferedImage painted = labels.paint();
             // Large enough to be read when the sheet has reduced the frame.
@@ -192,13 +200,17 @@ public final class HtmlReport {
         }
     }
 
-    private static List<String> notes(int videos, int shown) {
+    private static List<String> notes(int videos, int shown, boolean unlisted) {
         List<String> notes = new ArrayList<>();
         if (shown < videos) {
             notes.add("images of the first " + shown + " of " + videos + " videos are on this page");
         }
         if (videos > MAX_LISTED) {
             notes.add("the first " + MAX_LISTED + " of " + videos + " videos are listed; run.json lists all");
+        }
+        if (unlisted) {
+            notes.add("the first " + VideoSection.MOST_TRACKS
+                    + " tracks of a video are listed, and those in its images; annotations.json has all");
         }
         return notes;
     }

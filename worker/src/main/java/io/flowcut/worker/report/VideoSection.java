@@ -3,23 +3,27 @@ package io.flowcut.worker.report;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.MasksByFrame;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.PictureEncoder;
 import io.flowcut.activities.video.RgbImage;
 import io.flowcut.activities.video.View;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -28,14 +32,17 @@ public final class VideoSection {
     /** Pictures that are packed while the next one is read: nothing else is at work when the page is written. */
     private static final int AHEAD = 3;
 
-    /** A track's mask on a frame. */
-    private record Overlay(int track, TrackMask mask) {}
+    /** Tracks that a report lists, the first ones, besides those in its images. */
+    static final int MOST_TRACKS = 2000;
+
+    /** Steps of time in which a report says where a track is seen; its timeline has no more pixels. */
+    private static final int MOST_STEPS = 4000;
 
     private final VideoInfo info;
     private final List<Integer> shots;
     private final List<Track> tracks;
     private final Map<Integer, String> classes = new HashMap<>();
-    private final Map<Integer, List<Overlay>> overlays = new HashMap<>();
+    private final MasksByFrame<Track> overlays;
     private final View view;
     private final int width;
     private final int height;
@@ -51,30 +58,40 @@ public final class VideoSection {
         this.shots = video.shots();
         this.tracks = tracks;
         corrections.tracks().forEach(checked -> classes.put(checked.track().id(), checked.category()));
-        for (int t = 0; t < tracks.size(); t++) {
-            for (TrackMask mask : tracks.get(t).masks()) {
-                overlays.computeIfAbsent(mask.frame(), frame -> new ArrayList<>())
-                        .add(new Overlay(t, mask));
-            }
-        }
+        overlays = new MasksByFrame<>(tracks, Track::masks);
         double scale = Math.min(1, (double) side / Math.max(info.width(), info.height()));
         this.width = Math.max(1, (int) Math.round(info.width() * scale));
         this.height = Math.max(1, (int) Math.round(info.height() * scale));
     }
 
-    /** Writes an object with the facts and some frames, which are spread evenly over the video. */
-    void write(JsonGenerator out, FrameSource frames, int pictures) throws IOException {
+    /** At most so many frames, spread evenly over a video. */
+    static List<Integer> spread(LabelledFrames labelled, int most) {
+        int count = Math.min(most, labelled.count());
+        return new ComputedList<>(count, i -> labelled.frame((int) ((long) i * labelled.count() / count)));
+    }
+
+    /** The tracks that a report with these frames lists. */
+    static List<Track> listed(List<Track> tracks, List<Integer> shown) {
+        MasksByFrame<Track> masks = new MasksByFrame<>(tracks, Track::masks);
+        BitSet listed = new BitSet();
+        listed.set(0, Math.min(MOST_TRACKS, tracks.size()));
+        shown.forEach(frame -> masks.at(frame).forEach(seen -> listed.set(seen.index())));
+        return listed.stream().mapToObj(tracks::get).toList();
+    }
+
+    /** Writes an object with the facts and some frames. */
+    void write(JsonGenerator out, FrameSource frames, List<Integer> pictures) throws IOException {
         out.writeStartObject();
-        writeFacts(out);
-        int shown = Math.min(pictures, info.labelled().count());
+        writeFacts(out, (info.frames() + MOST_STEPS - 1) / MOST_STEPS, Set.copyOf(pictures));
+        int shown = pictures.size();
         out.writeArrayFieldStart("frames");
         Deque<CompletableFuture<String>> ahead = new ArrayDeque<>();
         for (int i = 0; i < shown; i++) {
             while (ahead.size() < AHEAD && i + ahead.size() < shown) {
-                RgbImage next = frames.read(frame(i + ahead.size(), shown));
+                RgbImage next = frames.read(pictures.get(i + ahead.size()));
                 ahead.addLast(CompletableFuture.supplyAsync(() -> picture(next)));
             }
-            int frame = frame(i, shown);
+            int frame = pictures.get(i);
             writeFrame(out, frame, frames.name(frame), ahead.removeFirst().join());
         }
         out.writeEndArray();
@@ -83,6 +100,11 @@ public final class VideoSection {
 
     /** Writes the fields that describe the video and its tracks. */
     public void writeFacts(JsonGenerator out) throws IOException {
+        writeFacts(out, 1, Set.of());
+    }
+
+    /** Of the frames of a track, it lists the first in each step of so many, and those that are shown. */
+    private void writeFacts(JsonGenerator out, int step, Set<Integer> shown) throws IOException {
         out.writeStringField("id", info.source().videoId());
         out.writeNumberField("width", width);
         out.writeNumberField("height", height);
@@ -93,12 +115,12 @@ public final class VideoSection {
         out.writeObjectField("shots", shots);
         out.writeArrayFieldStart("tracks");
         for (Track track : tracks) {
-            writeTrack(out, track);
+            writeTrack(out, track, step, shown);
         }
         out.writeEndArray();
     }
 
-    private void writeTrack(JsonGenerator out, Track track) throws IOException {
+    private void writeTrack(JsonGenerator out, Track track, int step, Set<Integer> shown) throws IOException {
         out.writeStartObject();
         out.writeNumberField("id", track.id());
         out.writeNumberField("score", rounded(track.score()));
@@ -108,8 +130,14 @@ public final class VideoSection {
         if (track.named() != null) {
             out.writeObjectField("named", track.named());
         }
+        out.writeNumberField("frames", track.masks().size());
         out.writeArrayFieldStart("seen");
+        int listed = -1;
         for (TrackMask mask : track.masks()) {
+            if (mask.frame() / step == listed && !shown.contains(mask.frame())) {
+                continue;
+            }
+            listed = mask.frame() / step;
             out.writeStartArray();
             out.writeNumber(mask.frame());
             out.writeNumber(rounded(mask.score()));
@@ -134,9 +162,9 @@ public final class VideoSection {
             out.writeObjectField("lookedAt", runs(lookedAt.get()));
         }
         out.writeArrayFieldStart("masks");
-        for (Overlay overlay : overlays.getOrDefault(frame, List.of())) {
+        for (MasksByFrame.Seen<Track> overlay : overlays.at(frame)) {
             out.writeStartArray();
-            out.writeNumber(overlay.track());
+            out.writeNumber(overlay.index());
             out.writeObject(runs(overlay.mask().mask()));
             out.writeEndArray();
         }
@@ -146,10 +174,6 @@ public final class VideoSection {
 
     private synchronized Optional<Rle> lookedAt(int frame) {
         return view.lookedAt(frame);
-    }
-
-    private int frame(int picture, int shown) {
-        return info.labelled().frame((int) ((long) picture * info.labelled().count() / shown));
     }
 
     /** Run lengths in row order at the size of the images, outside first. */

@@ -231,7 +231,10 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         if (report) {
             CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri());
             StepProgress images = staging.progress().tally("images in the report");
-            new HtmlReport(video -> new CountedFrames(WorkingFrames.open(video, storage), images), checked::of)
+            new HtmlReport(
+                            video -> new CountedFrames(WorkingFrames.toReduce(video, storage, HtmlReport.SIDE), images),
+                            checked::of,
+                            staging.progress())
                     .write(folder.local(), summary, labelled, store);
             staging.publishLocal(OutputNames.REPORT);
             staging.publishLocal(OutputNames.PREVIEW);

@@ -6,14 +6,27 @@ import io.temporal.serviceclient.WorkflowServiceStubs;
 import io.temporal.serviceclient.WorkflowServiceStubsOptions;
 import io.temporal.testserver.TestServer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /**
  * Temporal's in-process server, with real time. It keeps workflows in memory, so they end with this process; the
  * artifacts stay, and the same request on a new service finds them.
  */
 public final class EmbeddedService implements TemporalService {
+    /** How long the history of a run is kept that has continued as new. */
+    private static final Duration RETENTION = Duration.ofSeconds(30);
+
+    private final ScheduledExecutorService trimming = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "history retention");
+        thread.setDaemon(true);
+        return thread;
+    });
     private final TestServer.InProcessTestServer server;
     private final WorkflowServiceStubs stubs;
     private final WorkflowClient client;
@@ -31,6 +44,22 @@ public final class EmbeddedService implements TemporalService {
                 WorkflowClientOptions.newBuilder()
                         .setIdentity("flowcut-embedded")
                         .build());
+        long period = RETENTION.toSeconds();
+        Future<?> unused = trimming.scheduleWithFixedDelay(this::trim, period, period, TimeUnit.SECONDS);
+    }
+
+    private void trim() {
+        try {
+            trim(Instant.now().minus(RETENTION));
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger(EmbeddedService.class).warn("histories stay in memory: {}", e.toString());
+            trimming.shutdown();
+        }
+    }
+
+    /** See {@link HistoryRetention#trim}. */
+    int trim(Instant before) {
+        return new HistoryRetention(server).trim(before);
     }
 
     @Override
@@ -45,6 +74,7 @@ public final class EmbeddedService implements TemporalService {
 
     @Override
     public void close() {
+        trimming.shutdownNow();
         stubs.shutdownNow();
         stubs.awaitTermination(5, TimeUnit.SECONDS);
         server.close();

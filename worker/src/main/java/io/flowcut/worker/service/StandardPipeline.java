@@ -37,6 +37,7 @@ import io.flowcut.activities.training.tracking.TrackingServer;
 import io.flowcut.activities.training.tracking.TrainingTracker;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.RecentFrames;
+import io.flowcut.activities.video.SharedDecoders;
 import io.flowcut.activities.video.VideoProber;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -63,7 +64,13 @@ import org.slf4j.LoggerFactory;
  * may name networks for flow and features, or a trained model, in their place.
  */
 public class StandardPipeline implements Pipeline {
-    /** Bytes of decoded frames that steps share: 200 frames at 854x480, less in a small heap. */
+    /** Bytes of decoded frames that chunks share, outside of the heap: 160 frames at 854x480. */
+    private static final long DECODED_FRAMES = 96L << 20;
+
+    /** The decoders of two full HD videos stay open between their chunks. */
+    private static final long SPARE_PIXELS = 2L * 1920 * 1080;
+
+    /** Bytes of images that the steps of a chunk share: 55 frames at 854x480 in the launcher's heap. */
     private static final long RECENT_FRAMES =
             Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
 
@@ -99,7 +106,8 @@ public class StandardPipeline implements Pipeline {
         FrameWorkers workers = FrameWorkers.of(
                 Runtime.getRuntime().availableProcessors(), config.worker().memoryBytes());
         Function<ClassesConfig, Encoder> encoders = encoders(runtime);
-        List<Object> activities = new ArrayList<>(activities(storage, methods, encoders, workers));
+        SharedDecoders decoders = new SharedDecoders(DECODED_FRAMES, SPARE_PIXELS);
+        List<Object> activities = new ArrayList<>(activities(storage, methods, encoders, workers, decoders));
         activities.addAll(trainingActivities(storage, trainingBackend(storage, models, methods.objectness())));
         return new Steps() {
             @Override
@@ -123,6 +131,7 @@ public class StandardPipeline implements Pipeline {
             @Override
             public void close() {
                 workers.close();
+                decoders.close();
                 runtime.close();
             }
         };
@@ -179,10 +188,12 @@ public class StandardPipeline implements Pipeline {
             Storage storage,
             ChunkKeys.Methods methods,
             Function<ClassesConfig, Encoder> encoders,
-            FrameWorkers workers) {
+            FrameWorkers workers,
+            SharedDecoders decoders) {
         ArtifactStore store = storage.artifacts();
         FrameRunner runner = new FrameRunner(workers);
-        Function<VideoInfo, FrameSource> videos = new RecentFrames(videos(storage), RECENT_FRAMES)::open;
+        Function<VideoInfo, FrameSource> videos =
+                new RecentFrames(video -> WorkingFrames.open(video, storage, decoders), RECENT_FRAMES)::open;
 
         return List.of(
                 new ChunkActivitiesImpl(store, storage.scratch(), runner, videos, methods),
@@ -198,9 +209,5 @@ public class StandardPipeline implements Pipeline {
         return List.of(
                 new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD),
                 new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));
-    }
-
-    private static Function<VideoInfo, FrameSource> videos(Storage storage) {
-        return video -> WorkingFrames.open(video, storage);
     }
 }

@@ -9,7 +9,8 @@ import { Timeline } from "./timeline.js";
  * @property {number} score
  * @property {string} [checked] the class that a person gave it
  * @property {{name: string, score?: number}} [named]
- * @property {[number, number][]} seen its frames, each with the score of its mask
+ * @property {number} frames how many it is seen in
+ * @property {[number, number][]} seen its frames, each with the score of its mask; the report of a long video lists a sample
  *
  * @typedef {object} Footage
  * @property {{first: number, end: number, step: number}} labelled

@@ -99,7 +99,7 @@ export class Timeline {
     this.#buttons.set(track.id, name);
     const swatch = element("span", undefined, "swatch");
     swatch.style.background = rgb(colour(track.id));
-    const length = element("span", ` · ${counted(track.seen.length, "frame")}`, "length");
+    const length = element("span", ` · ${counted(track.frames, "frame")}`, "length");
     name.append(swatch, `track ${track.id} · ${track.score.toFixed(2)}`, length);
     if (track.named?.score !== undefined) {
       const named = name.appendChild(element("b", ` ${track.named.name} ${track.named.score.toFixed(2)}`));

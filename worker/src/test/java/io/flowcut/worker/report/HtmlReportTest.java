@@ -30,6 +30,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,7 +145,7 @@ class HtmlReportTest {
     @Test
     void everyFrameAndMaskIsOnThePage() throws Exception {
         List<VideoResult> videos = List.of(video("walk", 40));
-        Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE)
+        Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
                 .write(out, summary("test", videos), videos, store);
 
         JsonNode video = data(page).at("/videos/0");
@@ -179,7 +180,7 @@ class HtmlReportTest {
     @Test
     void thePageNeedsNothingFromOutside() throws Exception {
         List<VideoResult> videos = List.of(video("walk", 3));
-        Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE)
+        Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
                 .write(out, summary("test", videos), videos, store);
         String html = Files.readString(page);
         assertThat(html).doesNotContain("@@").doesNotContain("http://").doesNotContain("https://");
@@ -190,7 +191,7 @@ class HtmlReportTest {
     void aNameCannotEndTheScript() throws Exception {
         List<VideoResult> videos = List.of(video("walk", 2));
         String evil = "</script><img src=x onerror=alert(1)>";
-        Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE)
+        Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
                 .write(out, summary(evil, videos), videos, store);
         assertThat(Files.readString(page)).doesNotContain(evil);
         assertThat(data(page).at("/summary/name").asText()).isEqualTo(evil);
@@ -199,11 +200,24 @@ class HtmlReportTest {
     @Test
     void aLongVideoIsSampledEvenly() throws Exception {
         List<VideoResult> videos = List.of(video("long", 1000));
-        Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE)
+        Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
                 .write(out, summary("test", videos), videos, store);
         JsonNode frames = data(page).at("/videos/0/frames");
         assertThat(frames).hasSize(HtmlReport.MAX_PICTURES_A_VIDEO);
         assertThat(frames.get(120).get("index").asInt()).isEqualTo(500);
         assertThat(data(page).at("/videos/0/totalFrames").asInt()).isEqualTo(1000);
+    }
+
+    @Test
+    void ofManyTracksThoseInTheImagesAreListedBesideTheFirst() {
+        Rle mask = Rle.ofCounts(1, 1, new int[] {0, 1});
+        List<Track> tracks = IntStream.range(0, 3000)
+                .mapToObj(i -> new Track(i + 1, 0.5, List.of(new TrackMask(i, mask, 0.5))))
+                .toList();
+
+        assertThat(VideoSection.listed(tracks, List.of(5, 2500)))
+                .extracting(Track::id)
+                .hasSize(VideoSection.MOST_TRACKS + 1)
+                .endsWith(VideoSection.MOST_TRACKS, 2501);
     }
 }

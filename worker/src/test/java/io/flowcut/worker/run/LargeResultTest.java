@@ -106,7 +106,7 @@ class LargeResultTest {
             SummaryBuilder summaries = new SummaryBuilder("large", config, "motion", staging);
             Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
             RunSummary summary = summaries.build(result, labelled, Instant.now(), Instant.now());
-            new HtmlReport(info -> new BlackFrame(), id -> Corrections.NONE)
+            new HtmlReport(info -> new BlackFrame(), id -> Corrections.NONE, done -> {})
                     .write(out.local(), summary, labelled, store);
             staging.write("run.json", summaries.json(summary));
         }

@@ -32,6 +32,10 @@ public record LabelledFrames(int first, int end, double step) {
         return (int) Math.min(Integer.MAX_VALUE, first + i * step);
     }
 
+    public boolean contains(int frame) {
+        return first <= frame && frame < end && frame(before(frame)) == frame;
+    }
+
     /** The indices in the video, ascending. */
     public IntStream frames() {
         return IntStream.range(0, count()).map(this::frame);

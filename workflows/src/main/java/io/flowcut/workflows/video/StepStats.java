@@ -1,5 +1,6 @@
 package io.flowcut.workflows.video;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +16,8 @@ import java.util.Set;
  * @param seconds time spent computing, in seconds of one activity
  * @param models models that the frames were computed with, now or earlier; empty where the step uses none
  */
+// A heartbeat may say beside it what the step is doing.
+@JsonIgnoreProperties({"what", "done", "total"})
 public record StepStats(
         String step,
         int computed,

@@ -3,7 +3,9 @@ package io.flowcut.activities.dataset.benchmark;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.SpelledPath;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.NaturalOrder;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -22,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReader;
 import javax.imageio.stream.ImageInputStream;
@@ -91,9 +92,7 @@ public final class FrameFiles {
 
     /** Names for frames that have none: VIDEO/00000.jpg and so on. */
     static List<String> numbered(LabelledVideo video) {
-        return IntStream.range(0, video.frames())
-                .mapToObj(frame -> String.format(Locale.ROOT, "%s/%05d.jpg", video.name(), frame))
-                .toList();
+        return new ComputedList<>(video.frames(), frame -> video.name() + "/" + FrameSource.numbered(frame) + ".jpg");
     }
 
     /**

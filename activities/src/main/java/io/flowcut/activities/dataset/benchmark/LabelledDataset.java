@@ -4,6 +4,7 @@ import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,4 +76,11 @@ public interface LabelledDataset {
 
     /** Tells of every object of a video, in the order of the dataset. */
     void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer);
+
+    /** The same objects as a list. */
+    default List<LabelledTrack> tracks(LabelledVideo video) {
+        List<LabelledTrack> tracks = new ArrayList<>();
+        tracks(video, tracks::add);
+        return tracks;
+    }
 }

@@ -4,12 +4,16 @@ import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.MaskSpill;
 import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.storage.ComputedList;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -82,10 +86,34 @@ final class VisDataset implements LabelledDataset {
 
     @Override
     public List<String> frameNames(LabelledVideo video) {
-        List<String> names = entries.get(video.index()).stream()
-                .flatMap(part -> file.fileNames(part).stream())
-                .toList();
-        return names.isEmpty() ? FrameFiles.numbered(video) : names;
+        List<VisFile.Video> parts = entries.get(video.index());
+        PartNames names = new PartNames(parts);
+        return names.current.isEmpty() ? FrameFiles.numbered(video) : new ComputedList<>(video.frames(), names::get);
+    }
+
+    /** The names of the frames of a video, of which those of one part are in memory. */
+    private final class PartNames {
+        private final List<VisFile.Video> parts;
+        private List<String> current;
+        private int part;
+
+        PartNames(List<VisFile.Video> parts) {
+            this.parts = parts;
+            current = file.fileNames(parts.get(0));
+        }
+
+        synchronized String get(int frame) {
+            int number = parts.get(0).firstFrame() + frame;
+            int before = part;
+            while (number < parts.get(part).firstFrame()) {
+                part--;
+            }
+            while (number >= parts.get(part).firstFrame() + parts.get(part).length()) {
+                part++;
+            }
+            current = part == before ? current : file.fileNames(parts.get(part));
+            return current.get(number - parts.get(part).firstFrame());
+        }
     }
 
     @Override
@@ -95,24 +123,39 @@ final class VisDataset implements LabelledDataset {
 
     @Override
     public void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer) {
-        for (VisFile.Video part : entries.get(video.index())) {
-            int before = part.firstFrame() - entries.get(video.index()).get(0).firstFrame();
-            for (VisFile.Entry annotation : annotations.getOrDefault(part.id(), List.of())) {
-                List<Optional<Rle>> masks = file.masks(annotation, part);
-                List<TrackMask> inFrames = new ArrayList<>();
-                for (int frame = 0; frame < masks.size(); frame++) {
-                    Optional<Rle> mask = masks.get(frame);
-                    if (mask.isPresent()) {
-                        inFrames.add(new TrackMask(before + frame, mask.get(), annotation.score()));
-                    }
+        int start = entries.get(video.index()).get(0).firstFrame();
+        MaskSpill spill = MaskSpill.temporary();
+        for (List<VisFile.Entry> pieces : pieces(video)) {
+            MaskSpill.Builder masks = spill.builder();
+            for (VisFile.Entry piece : pieces) {
+                VisFile.Video part = Objects.requireNonNull(file.videos().get(piece.videoId()));
+                List<Optional<Rle>> frames = file.unreadMasks(piece, part);
+                for (int frame = 0; frame < frames.size(); frame++) {
+                    int number = part.firstFrame() - start + frame;
+                    frames.get(frame).ifPresent(mask -> masks.add(new TrackMask(number, mask, piece.score())));
                 }
-                consumer.accept(new LabelledTrack(
-                        annotation.trackId(),
-                        annotation.categoryId(),
-                        annotation.score(),
-                        annotation.crowd(),
-                        inFrames));
+            }
+            VisFile.Entry first = pieces.get(0);
+            consumer.accept(new LabelledTrack(
+                    first.trackId(), first.categoryId(), first.score(), first.crowd(), masks.build()));
+        }
+    }
+
+    /** The annotations of each track of a video. One that goes on in a later part has the same number there. */
+    private List<List<VisFile.Entry>> pieces(LabelledVideo video) {
+        List<List<VisFile.Entry>> tracks = new ArrayList<>();
+        Map<Long, List<VisFile.Entry>> byNumber = new HashMap<>();
+        for (VisFile.Video part : entries.get(video.index())) {
+            for (VisFile.Entry annotation : annotations.getOrDefault(part.id(), List.of())) {
+                List<VisFile.Entry> pieces = byNumber.get(annotation.trackId());
+                if (pieces == null || pieces.get(pieces.size() - 1).videoId() == part.id()) {
+                    pieces = new ArrayList<>(1);
+                    tracks.add(pieces);
+                    byNumber.put(annotation.trackId(), pieces);
+                }
+                pieces.add(annotation);
             }
         }
+        return tracks;
     }
 }

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,8 +51,7 @@ public final class CvatExport {
     public long write(LabelledDataset dataset, LabelledVideo video, OutputFolder output, String file) {
         Map<Integer, String> classes =
                 dataset.categories().stream().collect(Collectors.toMap(VisFile.Category::id, VisFile.Category::name));
-        List<LabelledTrack> tracks = new ArrayList<>();
-        dataset.tracks(video, tracks::add);
+        List<LabelledTrack> tracks = dataset.tracks(video);
         List<String> labels =
                 tracks.stream().map(track -> classes.get(track.category())).toList();
         List<String> all =
@@ -145,9 +144,9 @@ public final class CvatExport {
 
     private void write(XMLStreamWriter xml, int index, LabelledTrack track, String label, int frames)
             throws XMLStreamException {
-        List<TrackMask> masks =
-                track.masks().stream().filter(mask -> mask.mask().area() > 0).toList();
-        if (masks.isEmpty()) {
+        Iterator<TrackMask> masks =
+                track.masks().stream().filter(mask -> mask.mask().area() > 0).iterator();
+        if (!masks.hasNext()) {
             return;
         }
         xml.writeCharacters("\n  ");
@@ -156,11 +155,12 @@ public final class CvatExport {
         xml.writeAttribute("label", label);
         xml.writeAttribute("source", "auto");
         xml.writeAttribute("group_id", Long.toString(track.id()));
-        int begun = masks.get(0).frame();
-        for (int i = 0; i < masks.size(); i++) {
-            TrackMask mask = masks.get(i);
-            boolean first = i == 0 || masks.get(i - 1).frame() < mask.frame() - 1;
-            boolean last = i == masks.size() - 1 || masks.get(i + 1).frame() > mask.frame() + 1;
+        int begun = 0;
+        boolean last = true;
+        for (TrackMask mask = masks.next(), next; mask != null; mask = next) {
+            next = masks.hasNext() ? masks.next() : null;
+            boolean first = last;
+            last = next == null || next.frame() > mask.frame() + 1;
             begun = first ? mask.frame() : begun;
             if (first || last || (mask.frame() - begun) % every == 0) {
                 String points = points(loss.polygon(mask.mask()));

@@ -3,6 +3,7 @@ package io.flowcut.activities.dataset.export;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.LayeredMasks;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.PalettePng;
@@ -10,9 +11,9 @@ import io.flowcut.activities.dataset.SafeNames;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.Json;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -48,8 +49,7 @@ public final class DavisExport {
         Map<Integer, String> classes = dataset.classNames();
         ObjectNode meta = Json.COMPACT.createObjectNode();
         for (LabelledVideo video : dataset.videos()) {
-            List<LabelledTrack> tracks = new ArrayList<>();
-            dataset.tracks(video, tracks::add);
+            List<LabelledTrack> tracks = dataset.tracks(video);
             if (tracks.size() > MAX_OBJECTS) {
                 throw badInput(video.name(), tracks.size() + " objects, but a palette PNG has room for " + MAX_OBJECTS);
             }
@@ -72,10 +72,12 @@ public final class DavisExport {
     }
 
     private void write(LabelledDataset dataset, LabelledVideo video, List<LabelledTrack> tracks, OutputFolder output) {
-        LayeredMasks masks = new LayeredMasks(video.width(), video.height(), video.frames());
-        for (int i = 0; i < tracks.size(); i++) {
-            masks.add(i + 1, tracks.get(i).masks());
-        }
+        LayeredMasks masks = new LayeredMasks(
+                video.width(),
+                video.height(),
+                new ComputedList<>(
+                        tracks.size(),
+                        i -> new LayeredMasks.Layer(i + 1, tracks.get(i).masks())));
         List<String> names = names(dataset, video);
         for (int frame : dataset.labelledFrames(video)) {
             byte[] picture = png.encode(masks.paint(frame));
@@ -85,16 +87,14 @@ public final class DavisExport {
 
     /** Names of the frames without folder and ending, none alike. */
     private static List<String> names(LabelledDataset dataset, LabelledVideo video) {
-        List<String> names = new ArrayList<>();
-        Set<String> seen = new HashSet<>();
-        for (String file : dataset.frameNames(video)) {
+        List<String> names = ComputedList.of(dataset.frameNames(video), file -> {
             String name = file.substring(file.lastIndexOf('/') + 1);
             int dot = name.lastIndexOf('.');
-            names.add(SafeNames.require(dot > 0 ? name.substring(0, dot) : name, video.name()));
-            if (!seen.add(names.get(names.size() - 1))) {
-                throw badInput(video.name(), "two frames are called " + name);
-            }
-        }
+            return SafeNames.require(dot > 0 ? name.substring(0, dot) : name, video.name());
+        });
+        FrameNames.repeated(names).ifPresent(name -> {
+            throw badInput(video.name(), "two frames are called " + name);
+        });
         return names;
     }
 }

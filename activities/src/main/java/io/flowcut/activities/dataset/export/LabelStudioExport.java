@@ -1,6 +1,7 @@
 package io.flowcut.activities.dataset.export;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -10,9 +11,11 @@ import io.flowcut.activities.dataset.SafeNames;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.dataset.export.SeenObjects.SeenObject;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.workflows.error.FlowCutException;
@@ -22,7 +25,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -104,37 +106,34 @@ public final class LabelStudioExport {
     private int writeVideo(
             JsonGenerator json, LabelledDataset dataset, LabelledVideo video, Map<Integer, String> classes, String name)
             throws IOException {
-        ArrayNode result = NODES.arrayNode();
-        List<LabelledTrack> tracks = new ArrayList<>();
-        dataset.tracks(video, tracks::add);
+        List<LabelledTrack> tracks = dataset.tracks(video);
         // The copy of the video has the labelled frames alone.
         int[] labelled = dataset.labelledFrames(video);
-        for (LabelledTrack track : tracks) {
-            ObjectNode value = region(result.addObject(), track, "videorectangle", "box", "video")
-                    .putObject("value");
+        List<JsonNode> result = ComputedList.of(tracks, track -> {
+            ObjectNode region = region(NODES.objectNode(), track, "videorectangle", "box", "video");
+            ObjectNode value = region.putObject("value");
             value.put("framesCount", labelled.length).put("duration", labelled.length / DatasetPictures.PER_SECOND);
             value.putArray("labels").add(classes.get(track.category()));
-            ArrayNode sequence = value.putArray("sequence");
-            List<TrackMask> masks = track.masks().stream()
-                    .map(mask -> new TrackMask(Arrays.binarySearch(labelled, mask.frame()), mask.mask(), mask.score()))
-                    .toList();
-            for (int i = 0; i < masks.size(); i++) {
-                boolean last = i == masks.size() - 1
-                        || masks.get(i + 1).frame() > masks.get(i).frame() + 1;
-                box(sequence.addObject(), masks.get(i), video, last);
-            }
-        }
-        task(json, "video", root + "videos/" + encoded(name) + ".mp4", result);
+            List<TrackMask> masks = ComputedList.of(
+                    track.masks(),
+                    mask -> new TrackMask(Arrays.binarySearch(labelled, mask.frame()), mask.mask(), mask.score()));
+            value.set("sequence", new ArrayNode(NODES, new ComputedList<>(masks.size(), i -> box(masks, i, video))));
+            return region;
+        });
+        task(json, "video", root + "videos/" + encoded(name) + ".mp4", new ArrayNode(NODES, result));
         return tracks.size();
     }
 
     /** Frames count from 1 there; after a keyframe that is not enabled the object is gone. */
-    private static void box(ObjectNode keyframe, TrackMask mask, LabelledVideo video, boolean last) {
+    private static JsonNode box(List<TrackMask> masks, int index, LabelledVideo video) {
+        TrackMask mask = masks.get(index);
+        boolean last = index == masks.size() - 1 || masks.get(index + 1).frame() > mask.frame() + 1;
+        ObjectNode keyframe = NODES.objectNode();
         int[] box = mask.mask().boundingBox();
         keyframe.put("frame", mask.frame() + 1).put("enabled", !last).put("rotation", 0);
         keyframe.put("x", 100.0 * box[0] / video.width()).put("y", 100.0 * box[1] / video.height());
         keyframe.put("width", 100.0 * box[2] / video.width()).put("height", 100.0 * box[3] / video.height());
-        keyframe.put("time", (mask.frame() + 1) / DatasetPictures.PER_SECOND);
+        return keyframe.put("time", (mask.frame() + 1) / DatasetPictures.PER_SECOND);
     }
 
     private void writeImages(
@@ -145,7 +144,7 @@ public final class LabelStudioExport {
             String name,
             OutputFolder output)
             throws IOException {
-        List<List<SeenObject>> seen = SeenObject.byFrame(dataset, video);
+        SeenObjects seen = new SeenObjects(dataset.tracks(video));
         List<String> names = dataset.frameNames(video);
         try (WorkFolder work = new WorkFolder()) {
             Path mp4 = work.path().resolve("video.mp4");
@@ -158,7 +157,7 @@ public final class LabelStudioExport {
                     String file = DatasetPictures.stem(names.get(frame)) + ".jpg";
                     output.write("images/" + name + "/" + file, DatasetPictures.jpeg(picture));
                     ArrayNode result = NODES.arrayNode();
-                    for (SeenObject object : seen.get(frame)) {
+                    for (SeenObject object : seen.in(frame)) {
                         mask(result.addObject(), object, classes, video);
                     }
                     task(json, "image", root + "images/" + encoded(name) + "/" + encoded(file), result);

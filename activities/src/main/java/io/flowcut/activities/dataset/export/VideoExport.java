@@ -5,6 +5,7 @@ import io.flowcut.activities.dataset.MaskOverlay;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.dataset.export.SeenObjects.SeenObject;
 import io.flowcut.activities.storage.WorkFolder;
 import java.awt.image.BufferedImage;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ public final class VideoExport {
 
     /** Writes a video as an MP4 file; returns how many objects it shows. */
     public long write(LabelledDataset dataset, LabelledVideo video, OutputFolder output, String file) {
-        List<List<SeenObject>> seen = SeenObject.byFrame(dataset, video);
+        SeenObjects seen = new SeenObjects(dataset.tracks(video));
         Map<Integer, String> classes = dataset.classNames();
         try (WorkFolder work = new WorkFolder()) {
             Path mp4 = work.path().resolve("video.mp4");
@@ -32,12 +33,12 @@ public final class VideoExport {
                     Mp4Writer writer = new Mp4Writer(
                             mp4, video.width(), video.height(), share * frames.perSecond(), frames.pixelAspect())) {
                 for (int frame : labelled) {
-                    writer.add(paint(frames.read(frame), seen.get(frame), classes));
+                    writer.add(paint(frames.read(frame), seen.in(frame), classes));
                 }
             }
             output.copy(mp4, file);
         }
-        return SeenObject.count(seen);
+        return seen.count();
     }
 
     private static BufferedImage paint(BufferedImage frame, List<SeenObject> objects, Map<Integer, String> classes) {

@@ -2,11 +2,14 @@ package io.flowcut.activities.dataset.export;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.SafeNames;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.dataset.export.SeenObjects.SeenObject;
 import io.flowcut.activities.dataset.vis.VisFile;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,8 +20,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A segmentation dataset as Ultralytics trains on it: data.yaml, {@code images/train/VIDEO_FRAME.jpg} and a line of text for each
@@ -30,7 +37,11 @@ public final class YoloExport {
 
     private final DatasetPictures pictures;
     private final PolygonLoss loss;
+
+    /** The files so far of videos that might take each other's, such as "a" with its frame "b_1", and "a_b" with "1". */
     private final Set<String> written = new HashSet<>();
+
+    private final NavigableMap<String, Integer> prefixes = new TreeMap<>();
 
     public YoloExport(DatasetPictures pictures, PolygonLoss loss) {
         this.pictures = pictures;
@@ -42,6 +53,7 @@ public final class YoloExport {
         List<Integer> classes =
                 dataset.categories().stream().map(VisFile.Category::id).toList();
         List<LabelledVideo> videos = dataset.videos();
+        videos.forEach(video -> prefixes.merge(prefix(video), 1, Integer::sum));
         Set<LabelledVideo> validation = validation(dataset);
         long objects = 0;
         for (LabelledVideo video : videos) {
@@ -93,19 +105,32 @@ public final class YoloExport {
         return digest.hex();
     }
 
+    /** What the files of a video begin with. */
+    private static String prefix(LabelledVideo video) {
+        return video.name().replace('/', '_') + "_";
+    }
+
+    /** Whether another video's prefix is the same, begins with it, or is its beginning. */
+    private boolean isShared(String prefix) {
+        return prefixes.getOrDefault(prefix, 0) > 1
+                || Objects.requireNonNullElse(prefixes.higherKey(prefix), "").startsWith(prefix)
+                || IntStream.range(1, prefix.length()).anyMatch(end -> prefixes.containsKey(prefix.substring(0, end)));
+    }
+
     private long write(
             LabelledDataset dataset, LabelledVideo video, List<Integer> classes, String side, OutputFolder output) {
-        List<List<SeenObject>> seen = SeenObject.byFrame(dataset, video);
-        List<String> names = dataset.frameNames(video);
+        SeenObjects seen = new SeenObjects(dataset.tracks(video));
+        String prefix = prefix(video);
+        List<String> names = ComputedList.of(dataset.frameNames(video), file -> prefix + DatasetPictures.stem(file));
+        boolean mayRepeat = isShared(prefix) || FrameNames.repeated(names).isPresent();
         try (DatasetPictures.Frames frames = pictures.open(video)) {
             for (int frame : dataset.labelledFrames(video)) {
-                String name = SafeNames.require(
-                        video.name().replace('/', '_') + "_" + DatasetPictures.stem(names.get(frame)), video.name());
-                if (!written.add(name)) {
+                String name = SafeNames.require(names.get(frame), video.name());
+                if (mayRepeat && !written.add(name)) {
                     throw badInput(video.name(), "another frame is called " + name + " as well");
                 }
                 StringBuilder lines = new StringBuilder();
-                for (SeenObject object : seen.get(frame)) {
+                for (SeenObject object : seen.in(frame)) {
                     lines.append(classes.indexOf(object.track().category()));
                     double[] polygon = loss.polygon(object.mask());
                     for (int i = 0; i < polygon.length; i++) {
@@ -119,6 +144,6 @@ public final class YoloExport {
                         "labels/" + side + "/" + name + ".txt", lines.toString().getBytes(StandardCharsets.UTF_8));
             }
         }
-        return SeenObject.count(seen);
+        return seen.count();
     }
 }

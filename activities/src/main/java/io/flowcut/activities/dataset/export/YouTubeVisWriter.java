@@ -14,12 +14,15 @@ import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackClass;
 import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.workflows.video.FrameRange;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,8 @@ public final class YouTubeVisWriter implements AutoCloseable {
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
             .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
+            // Reading the next masks of a track may meet a full disk, or a stop.
+            .disable(SerializationFeature.WRAP_EXCEPTIONS)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
@@ -73,9 +78,9 @@ public final class YouTubeVisWriter implements AutoCloseable {
             int width,
             int height,
             int length,
-            RunLengths[] segmentations,
-            Long[] areas,
-            int[][] bboxes) {}
+            Iterable<@Nullable RunLengths> segmentations,
+            Iterable<@Nullable Long> areas,
+            Iterable<int @Nullable []> bboxes) {}
 
     /** A mask as COCO and YouTube-VIS write it: [height, width] and compressed counts. */
     public record RunLengths(int[] size, String counts) {
@@ -177,22 +182,23 @@ public final class YouTubeVisWriter implements AutoCloseable {
      * @param length number of frames of the video; the frames of the track's masks lie below
      */
     public void annotation(long videoId, int length, Track track) throws IOException {
-        annotation(videoId, length, track, false);
+        annotation(videoId, new FrameRange(0, length), track, false);
     }
 
     /**
      * Appends an object of a video that was written before.
      *
+     * @param part the frames of the track that this video consists of
      * @param checked whether a person checked it
      */
-    public void annotation(long videoId, int length, Track track, boolean checked) throws IOException {
+    public void annotation(long videoId, FrameRange part, Track track, boolean checked) throws IOException {
         int category = Objects.requireNonNull(categoryIds.get(track.className()), track.className());
         TrackClass named = track.named();
         Rle first = track.masks().get(0).mask();
         LabelledTrack labelled = new LabelledTrack(track.id(), category, track.score(), false, track.masks());
         annotation(
                 videoId,
-                length,
+                part,
                 first.width(),
                 first.height(),
                 labelled,
@@ -202,12 +208,12 @@ public final class YouTubeVisWriter implements AutoCloseable {
 
     /** Appends an object of any dataset. */
     public void annotation(long videoId, int length, int width, int height, LabelledTrack track) throws IOException {
-        annotation(videoId, length, width, height, track, null, null);
+        annotation(videoId, new FrameRange(0, length), width, height, track, null, null);
     }
 
     private void annotation(
             long videoId,
-            int length,
+            FrameRange part,
             int width,
             int height,
             LabelledTrack track,
@@ -215,16 +221,6 @@ public final class YouTubeVisWriter implements AutoCloseable {
             @Nullable Double classScore)
             throws IOException {
         beginAnnotations();
-        RunLengths[] segmentations = new RunLengths[length];
-        Long[] areas = new Long[length];
-        int[][] boxes = new int[length][];
-        for (TrackMask mask : track.masks()) {
-            if (mask.mask().area() > 0) {
-                segmentations[mask.frame()] = RunLengths.of(mask.mask());
-                areas[mask.frame()] = mask.mask().area();
-                boxes[mask.frame()] = mask.mask().boundingBox();
-            }
-        }
         json.writePOJO(new Annotation(
                 ++annotations,
                 videoId,
@@ -236,10 +232,35 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 classScore,
                 width,
                 height,
-                length,
-                segmentations,
-                areas,
-                boxes));
+                part.size(),
+                byFrame(track.masks(), part, RunLengths::of),
+                byFrame(track.masks(), part, Rle::area),
+                byFrame(track.masks(), part, Rle::boundingBox)));
+    }
+
+    /** A value for each frame, made when it is written. */
+    private static <T> Iterable<@Nullable T> byFrame(List<TrackMask> masks, FrameRange part, Function<Rle, T> value) {
+        return () -> new Iterator<@Nullable T>() {
+            private final Iterator<TrackMask> rest = masks.listIterator(TrackMask.before(masks, part.first()));
+            private @Nullable TrackMask coming = rest.hasNext() ? rest.next() : null;
+            private int frame = part.first();
+
+            @Override
+            public boolean hasNext() {
+                return frame < part.end();
+            }
+
+            @Override
+            public @Nullable T next() {
+                TrackMask mask = coming;
+                frame++;
+                if (mask == null || mask.frame() >= frame) {
+                    return null;
+                }
+                coming = rest.hasNext() ? rest.next() : null;
+                return mask.mask().area() > 0 ? value.apply(mask.mask()) : null;
+            }
+        };
     }
 
     private void beginAnnotations() throws IOException {

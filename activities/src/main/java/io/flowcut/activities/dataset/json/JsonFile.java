@@ -8,19 +8,27 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A JSON file of any size whose lists are read element by element: once from the beginning to the end, and later an
- * element at a time by the offset at which it begins. Nothing of it stays in memory.
+ * element at a time by the offset at which it begins. Nothing of it stays in memory. Neither does a long list within an element, such as
+ * the masks of a track through a day of video: it is read page by page when it is asked for.
  */
 public final class JsonFile {
     /** Section of the elements of a file that is one list. */
@@ -31,6 +39,9 @@ public final class JsonFile {
 
     /** Longer than the compressed counts of any mask of 16 megapixels. */
     private static final int MAX_TEXT = 1 << 25;
+
+    /** Values of a list within an element that are in memory at a time. */
+    private static final int PAGE = 1024;
 
     private static final JsonMapper JSON = JsonMapper.builder()
             // Python writes NaN and Infinity into JSON; they are read to be refused with their place.
@@ -110,7 +121,7 @@ public final class JsonFile {
                 throw badInput(file.toString(), "must be in UTF-8");
             }
             place[0] = name + "[" + index + "]";
-            visitor.visit(new JsonPlace(file.toString(), place[0], JSON.readTree(parser)), name, index, offset);
+            visitor.visit(new JsonPlace(file.toString(), place[0], element(parser, 0)), name, index, offset);
             place[0] = name;
         }
     }
@@ -122,15 +133,93 @@ public final class JsonFile {
      * @param offset where it begins, as {@link #scan} said
      */
     public JsonPlace read(String path, long offset) {
-        try (SeekableByteChannel channel = Files.newByteChannel(file).position(offset);
-                InputStream stream = new BufferedInputStream(Channels.newInputStream(channel));
+        try (InputStream stream = from(offset);
                 JsonParser parser = JSON.createParser(stream)) {
             if (parser.nextToken() == null) {
                 throw badInput(file.toString(), path + ": the file has become shorter");
             }
-            return new JsonPlace(file.toString(), path, JSON.readTree(parser));
+            return new JsonPlace(file.toString(), path, element(parser, offset));
         } catch (IOException e) {
             throw unreadable(path, e);
+        }
+    }
+
+    private InputStream from(long offset) throws IOException {
+        return new BufferedInputStream(
+                Channels.newInputStream(Files.newByteChannel(file).position(offset)));
+    }
+
+    /** @param start bytes of the file before those of the parser */
+    private JsonNode element(JsonParser parser, long start) throws IOException {
+        if (parser.currentToken() != JsonToken.START_OBJECT) {
+            return value(parser);
+        }
+        ObjectNode element = JSON.createObjectNode();
+        while (parser.nextToken() != JsonToken.END_OBJECT) {
+            String name = parser.currentName();
+            element.set(name, parser.nextToken() == JsonToken.START_ARRAY ? list(parser, start) : value(parser));
+        }
+        return element;
+    }
+
+    private static JsonNode value(JsonParser parser) throws IOException {
+        return parser.currentToken() == JsonToken.VALUE_NULL ? JSON.nullNode() : JSON.readTree(parser);
+    }
+
+    /** Reads the first page of a list, and notes where the others begin. */
+    private JsonNode list(JsonParser parser, long start) throws IOException {
+        List<JsonNode> first = new ArrayList<>();
+        List<Long> offsets = new ArrayList<>();
+        int size = 0;
+        for (; parser.nextToken() != JsonToken.END_ARRAY; size++) {
+            if (size % PAGE == 0) {
+                offsets.add(start + parser.currentTokenLocation().getByteOffset());
+            }
+            if (size < PAGE) {
+                first.add(value(parser));
+            } else {
+                parser.skipChildren();
+            }
+        }
+        return new ArrayNode(
+                JSON.getNodeFactory(), size <= PAGE ? first : new ComputedList<>(size, new Pages(offsets, first)::get));
+    }
+
+    /** A long list, of which the page that was used last is in memory. */
+    private final class Pages {
+        private final List<Long> offsets;
+        private List<JsonNode> values;
+        private int page;
+
+        Pages(List<Long> offsets, List<JsonNode> first) {
+            this.offsets = offsets;
+            values = first;
+        }
+
+        synchronized JsonNode get(int index) {
+            if (index / PAGE != page) {
+                values = read(offsets.get(index / PAGE));
+                page = index / PAGE;
+            }
+            if (index % PAGE >= values.size()) {
+                throw badInput(file.toString(), "the file changed while it was read");
+            }
+            return values.get(index % PAGE);
+        }
+
+        private List<JsonNode> read(long offset) {
+            try (InputStream stream =
+                            new SequenceInputStream(new ByteArrayInputStream(new byte[] {'['}), from(offset));
+                    JsonParser parser = JSON.createParser(stream)) {
+                List<JsonNode> read = new ArrayList<>();
+                parser.nextToken();
+                while (read.size() < PAGE && parser.nextToken() != JsonToken.END_ARRAY) {
+                    read.add(value(parser));
+                }
+                return read;
+            } catch (IOException e) {
+                throw unreadable("", e);
+            }
         }
     }
 

@@ -1,8 +1,8 @@
 package io.flowcut.activities.dataset.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.workflows.error.FlowCutException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -37,9 +37,7 @@ public record JsonPlace(String source, String path, JsonNode value) {
         if (!value.isArray()) {
             throw problem("a list was expected");
         }
-        List<JsonPlace> elements = new ArrayList<>(value.size());
-        value.forEach(element -> elements.add(new JsonPlace(source, path + "[" + elements.size() + "]", element)));
-        return elements;
+        return new ComputedList<>(value.size(), i -> new JsonPlace(source, path + "[" + i + "]", value.get(i)));
     }
 
     /** A whole number of an allowed range; some tools write 1 as 1.0. */

@@ -6,6 +6,7 @@ import io.flowcut.activities.dataset.json.JsonFile;
 import io.flowcut.activities.dataset.json.JsonPlace;
 import io.flowcut.activities.dataset.json.Segmentations;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -253,7 +254,7 @@ public final class VisFile {
         int slash = first.lastIndexOf('/');
         String name = slash > 0 ? first.substring(0, slash) : String.valueOf(id);
         JsonPlace start = element.get("first_frame");
-        int firstFrame = start.isMissing() ? 0 : (int) start.whole(0, MAX_FRAMES);
+        int firstFrame = start.isMissing() ? 0 : (int) start.whole(0, Integer.MAX_VALUE - MAX_FRAMES);
         return new Video(index, offset, id, name, width, height, frames, firstFrame);
     }
 
@@ -349,23 +350,24 @@ public final class VisFile {
      *     are not as many as frames
      */
     public List<Optional<Rle>> masks(Entry entry, Video video) {
+        return List.copyOf(unreadMasks(entry, video));
+    }
+
+    /** The same, where each mask is read when it is asked for, best in order. */
+    public List<Optional<Rle>> unreadMasks(Entry entry, Video video) {
         String path = (results && videos.isEmpty() ? "" : ANNOTATIONS) + "[" + entry.index() + "]";
         JsonPlace masks = file.read(path, entry.offset()).get("segmentations");
         List<JsonPlace> frames = masks.elements();
         if (frames.size() != video.length()) {
             throw masks.problem(frames.size() + " masks, but the video has " + video.length() + " frames");
         }
-        return frames.stream()
-                .map(mask -> Segmentations.read(mask, video.width(), video.height()))
-                .toList();
+        return ComputedList.of(frames, mask -> Segmentations.read(mask, video.width(), video.height()));
     }
 
     /** Reads the names of the frames of a video, relative to the folder of all videos. */
     public List<String> fileNames(Video video) {
         JsonPlace names = read(video).get("file_names");
-        return names.isMissing()
-                ? List.of()
-                : names.elements().stream().map(JsonPlace::text).toList();
+        return names.isMissing() ? List.of() : ComputedList.of(names.elements(), JsonPlace::text);
     }
 
     private JsonPlace read(Video video) {

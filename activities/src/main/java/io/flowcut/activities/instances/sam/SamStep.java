@@ -4,6 +4,7 @@ import io.flowcut.activities.foreground.FrameTokens;
 import io.flowcut.activities.mask.FrameMask;
 import io.flowcut.activities.mask.FrameMasks;
 import io.flowcut.activities.mask.FrameMasksCodec;
+import io.flowcut.activities.matching.MaskSpill;
 import io.flowcut.activities.matching.TrackBuilder;
 import io.flowcut.activities.matching.VideoMatching;
 import io.flowcut.activities.matching.VideoMotion;
@@ -25,7 +26,7 @@ import java.util.function.IntConsumer;
 /** The masks of a window of a video by SAM, prompted with those of the conditional random field. Not thread-safe. */
 public final class SamStep {
     /** To be raised whenever the same masks and frames give another result. */
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
 
     /** Pixels that images are reduced to, for all those of a shot are in memory. */
     private static final double MOST_PIXELS = 1024 * 576;
@@ -107,7 +108,7 @@ public final class SamStep {
     private Shot read(int first, int end) {
         List<RgbImage> pictures = new ArrayList<>();
         List<List<FrameMask>> masks = new ArrayList<>();
-        TrackBuilder tracks = TrackBuilder.of(config, MATCHING);
+        TrackBuilder tracks = TrackBuilder.of(config, MATCHING, MaskSpill.temporary());
         Map<Integer, FrameTokens> withObjectness = new TreeMap<>();
         for (int frame = first; frame < end; frame++) {
             RgbImage picture = source.read(frame);

@@ -2,6 +2,7 @@ package io.flowcut.activities.training.rounds;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.MaskSpill;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.SegmentBuilder;
 import io.flowcut.activities.matching.Track;
@@ -130,7 +131,7 @@ public final class LabelSelector {
         int unsure = 0;
         int disagreeing = 0;
         for (Track track : predicted.tracks().stream()
-                .flatMap(found -> found.inWhole(view).stream())
+                .flatMap(found -> found.inWhole(view, 0, MaskSpill.temporary()).stream())
                 .toList()) {
             if (sure.has(track)) {
                 continue;

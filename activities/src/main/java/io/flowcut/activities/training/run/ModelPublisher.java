@@ -76,7 +76,7 @@ public final class ModelPublisher {
     private void copy(List<StoredFile> files, OutputFolder output, String folder) {
         output.tidy(folder);
         files.forEach(file -> copy(file, output, folder + "/" + file.name()));
-        output.keepOnly(folder, files.stream().map(StoredFile::name).collect(Collectors.toSet()));
+        output.keepOnly(folder, files.stream().map(StoredFile::name).collect(Collectors.toSet())::contains);
     }
 
     private void copy(StoredFile file, OutputFolder output, String path) {

@@ -1,8 +1,6 @@
 package io.flowcut.activities.video.survey;
 
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +91,7 @@ public final class Pace {
         int count = starts.length - 1;
         int longest =
                 (int) Math.max(1, Math.min(Math.min(LONGEST_SPAN, rate / LEAST_RATE), distinct.length / FEWEST_SPANS));
-        List<Integer> spans = new ArrayList<>();
+        IntStream.Builder spans = IntStream.builder();
         for (int first = 0; first < count; ) {
             int end = first;
             while (end < count && isSlow(starts[end + 1] - starts[end], end == count - 1, end == first)) {
@@ -109,7 +107,7 @@ public final class Pace {
             }
         }
         spans.add(distinct.length);
-        return spans.stream().mapToInt(start -> start).toArray();
+        return spans.build().toArray();
     }
 
     /** The last step is ended by the video and not by motion, so it only goes on with what came before it. */

@@ -1,0 +1,119 @@
+package io.flowcut.activities.video;
+
+import java.util.Arrays;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+
+/**
+ * A decoder at a frame of a video file. Moving forward decodes on; moving back, or past the next key frame, seeks to the key frame before and
+ * decodes from there. Which frame came out is told by its time stamp; where a seek lands wrong, or time stamps do not rise, decoding starts
+ * again at the beginning. Not thread-safe.
+ */
+final class FileCursor implements AutoCloseable {
+    /** The position before the first frame. */
+    static final int NONE = -1;
+
+    private static final int UNKNOWN = -2;
+
+    private final VideoIndex.File index;
+    private final Supplier<VideoDecoder> opener;
+    private final boolean seekable;
+    private VideoDecoder decoder;
+    private int current = NONE;
+
+    FileCursor(VideoIndex.File index, Supplier<VideoDecoder> opener) {
+        this.index = index;
+        this.opener = opener;
+        decoder = opener.get();
+        seekable = index.seekable() || decoder.isRaw();
+    }
+
+    /** The frame that the decoder holds; negative where it holds none. */
+    int position() {
+        return current;
+    }
+
+    VideoDecoder decoder() {
+        return decoder;
+    }
+
+    /** Whether decoding on from a position is the shortest way to a frame. Any thread may ask. */
+    boolean leadsTo(int position, int wanted) {
+        return position != UNKNOWN && wanted > position && (!seekable || lastKeyAtOrBefore(wanted) <= position + 1);
+    }
+
+    /**
+     * Decodes a frame; false when the frames that come out are not those of the index.
+     *
+     * @param decoded is told each frame on the way, while the decoder holds it
+     */
+    boolean moveTo(int wanted, IntConsumer decoded) {
+        int key = lastKeyAtOrBefore(wanted);
+        if (leadsTo(current, wanted) && forward(wanted, decoded)) {
+            return true;
+        }
+        if (seekable && key > 0) {
+            // Some containers seek by decoding time and land one key frame late: try the one before as well.
+            if (seek(key, wanted, decoded) || seek(lastKeyAtOrBefore(key - 1), wanted, decoded)) {
+                return true;
+            }
+        }
+        restart();
+        return forward(wanted, decoded);
+    }
+
+    private int lastKeyAtOrBefore(int frame) {
+        int at = Arrays.binarySearch(index.keyFrames(), frame);
+        int slot = at >= 0 ? at : -at - 2;
+        return slot < 0 ? NONE : index.keyFrames()[slot];
+    }
+
+    private boolean seek(int key, int wanted, IntConsumer decoded) {
+        current = UNKNOWN;
+        if (key < 0 || !decoder.seek(index.timestamps()[key]) || !decoder.next()) {
+            return false;
+        }
+        int landed = find(decoder.timestamp());
+        if (landed < 0 || landed > wanted) {
+            return false;
+        }
+        current = landed;
+        decoded.accept(current);
+        return forward(wanted, decoded);
+    }
+
+    private int find(long timestamp) {
+        long[] timestamps = index.timestamps();
+        if (index.seekable()) {
+            return Arrays.binarySearch(timestamps, timestamp);
+        }
+        int frame = timestamps.length - 1;
+        while (frame >= 0 && timestamps[frame] != timestamp) {
+            frame--;
+        }
+        return frame;
+    }
+
+    private void restart() {
+        VideoDecoder opened = opener.get();
+        decoder.close();
+        decoder = opened;
+        current = NONE;
+    }
+
+    private boolean forward(int wanted, IntConsumer decoded) {
+        while (current < wanted) {
+            if (!decoder.next() || decoder.timestamp() != index.timestamps()[current + 1]) {
+                current = UNKNOWN;
+                return false;
+            }
+            decoded.accept(++current);
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        decoder.close();
+    }
+}

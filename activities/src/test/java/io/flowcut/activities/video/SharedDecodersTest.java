@@ -1,0 +1,93 @@
+package io.flowcut.activities.video;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.testing.Pictures;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoSource;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SharedDecodersTest {
+    private static final int FRAMES = 96;
+    private static final int CHUNK = 16;
+
+    @TempDir
+    Path folder;
+
+    private final Storage storage = Storage.local(new MemoryStore());
+    private VideoInfo video;
+    private final List<byte[]> expected = new ArrayList<>();
+
+    private void film(int keyEvery) throws Exception {
+        Path file = TestVideo.mpeg4("mp4", 96, 80)
+                .showing(t -> Pictures.moving(96, 80, t / 4, 1, 0))
+                .keyEvery(keyEvery)
+                .write(folder.resolve("clip.mp4"), FRAMES);
+        video = new VideoProber(storage)
+                .probe(new VideoSource("clip", file.toUri().toString(), Optional.empty()));
+        try (FrameSource frames = VideoIndex.open(video, storage)) {
+            IntStream.range(0, FRAMES).forEach(t -> expected.add(frames.read(t).pixels()));
+        }
+    }
+
+    private void readChunk(int chunk, SharedDecoders decoders) {
+        try (FrameSource frames = VideoIndex.open(video, storage, Integer.MAX_VALUE, decoders)) {
+            for (int t = CHUNK * chunk; t < CHUNK * (chunk + 1); t++) {
+                assertThat(frames.read(t).pixels()).as("frame %d", t).isEqualTo(expected.get(t));
+            }
+        }
+    }
+
+    @Test
+    void chunksInAnyOrderDecodeEachFrameOnce() throws Exception {
+        film(250);
+        try (SharedDecoders decoders = new SharedDecoders(10 << 20, Long.MAX_VALUE)) {
+            IntStream.of(1, 0, 2, 4, 3, 5, 0).forEach(chunk -> readChunk(chunk, decoders));
+
+            assertThat(decoders.decoded()).isEqualTo(FRAMES);
+        }
+    }
+
+    @Test
+    void withoutMemoryForFramesTheNextChunkGoesOnWithTheDecoder() throws Exception {
+        film(250);
+        try (SharedDecoders decoders = new SharedDecoders(0, Long.MAX_VALUE)) {
+            IntStream.range(0, FRAMES / CHUNK).forEach(chunk -> readChunk(chunk, decoders));
+
+            assertThat(decoders.decoded()).isEqualTo(FRAMES);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 200_000, 10_000_000})
+    void threadsGetTheFramesThatASingleReaderGets(long bytes) throws Exception {
+        film(25);
+        ExecutorService threads = Executors.newFixedThreadPool(4);
+        try (SharedDecoders decoders = new SharedDecoders(bytes, 96 * 80)) {
+            List<Future<?>> chunks = new ArrayList<>();
+            new Random(1)
+                    .ints(40, 0, FRAMES / CHUNK)
+                    .forEach(chunk -> chunks.add(threads.submit(() -> readChunk(chunk, decoders))));
+            for (Future<?> chunk : chunks) {
+                chunk.get(1, TimeUnit.MINUTES);
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+}

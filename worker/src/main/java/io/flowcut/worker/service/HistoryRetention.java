@@ -1,0 +1,84 @@
+package io.flowcut.worker.service;
+
+import io.temporal.api.history.v1.HistoryEvent;
+import io.temporal.testserver.TestServer;
+import java.lang.reflect.Field;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import java.util.function.IntSupplier;
+
+/**
+ * Lets Temporal's in-process server forget. It keeps every event of every workflow, which for a day of video is gigabytes. A real service
+ * has a retention period; this one has no call to delete anything, so its fields are reached by reflection. A test fails when another
+ * version of it has other fields.
+ */
+final class HistoryRetention {
+    private final Object store;
+    private final Object timer;
+
+    /** @throws IllegalStateException when the server is of a version that this does not know */
+    HistoryRetention(TestServer.InProcessTestServer server) {
+        Object service = field(field(server, "testServicesStarter"), "workflowService");
+        store = field(service, "store");
+        timer = field(service, "selfAdvancingTimer");
+    }
+
+    /**
+     * Drops the events of the runs of child workflows that have continued as new, but for the first and the last. Nobody reads these again:
+     * parents are told the result, and queries go to the latest run.
+     *
+     * @param before runs that ended later stay, for a query may still be at work in them
+     * @return the number of events that were dropped
+     */
+    int trim(Instant before) {
+        int dropped = locked(store, () -> {
+            Map<?, ?> histories = field(store, "histories");
+            return histories.values().stream()
+                    .mapToInt(run -> trim(field(run, "history"), before))
+                    .sum();
+        });
+        // The server's log of who stopped its clock, for diagnostics that nobody asks for.
+        return locked(timer, () -> {
+            HistoryRetention.<List<?>>field(timer, "lockEvents").clear();
+            return dropped;
+        });
+    }
+
+    private static int trim(List<HistoryEvent> events, Instant before) {
+        int between = events.size() - 2;
+        if (between <= 0) {
+            return 0;
+        }
+        HistoryEvent last = events.get(events.size() - 1);
+        if (!events.get(0).getWorkflowExecutionStartedEventAttributes().hasParentWorkflowExecution()
+                || !last.hasWorkflowExecutionContinuedAsNewEventAttributes()
+                || last.getEventTime().getSeconds() >= before.getEpochSecond()) {
+            return 0;
+        }
+        events.subList(1, 1 + between).clear();
+        return between;
+    }
+
+    private static int locked(Object owner, IntSupplier work) {
+        Lock lock = field(owner, "lock");
+        lock.lock();
+        try {
+            return work.getAsInt();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // reflection has no types
+    private static <T> T field(Object owner, String name) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return (T) field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Temporal's in-process server has no field " + name, e);
+        }
+    }
+}
