@@ -11,17 +11,15 @@ masks. FLOWCUT names another program than ./flowcut.
 import argparse
 import itertools
 import json
-import os
 import pathlib
-import resource
-import subprocess
 from collections.abc import Iterator
 
 import cv2
 import numpy as np
 from numpy.typing import NDArray
 
-FLOWCUT = os.environ.get("FLOWCUT", str(pathlib.Path(__file__).resolve().parent.parent / "flowcut"))
+from measure import flowcut
+
 # The frames in which an object crosses the scene.
 VISIT = 100
 
@@ -62,16 +60,8 @@ def film(path: pathlib.Path, frames: int, width: int, height: int, every: int, n
     writer.release()
 
 
-def cpu_seconds() -> float:
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
-
-
 def label(video: pathlib.Path, out: pathlib.Path, *options: str) -> float:
-    before = cpu_seconds()
-    command = [FLOWCUT, "label", str(video), "--out", str(out), "--set", f"storage.scratch={out}-scratch", *options]
-    subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
-    return cpu_seconds() - before
+    return flowcut("label", video, "--out", out, "--set", f"storage.scratch={out}-scratch", *options).cpu_seconds
 
 
 def masks(out: pathlib.Path) -> Iterator[NDArray[np.bool_]]:

@@ -45,13 +45,19 @@ final class PlanCommand extends BaseCommand {
     @Option(names = "--price", paramLabel = "P", description = "Hourly price of a worker; default: 0.")
     private double price;
 
+    @Option(
+            names = "--cores",
+            paramLabel = "N",
+            description = "CPU cores of the machine that was measured, for the CPU-hours; default: those of this one.")
+    private int cores = Runtime.getRuntime().availableProcessors();
+
     @Mixin
     private OutputOptions.Json json;
 
     @Override
     public Integer call() {
-        if (frames < 1 || workers < 1 || !(price >= 0)) {
-            throw misused("--frames and --workers must be at least 1, --price at least 0");
+        if (frames < 1 || workers < 1 || cores < 1 || !(price >= 0)) {
+            throw misused("--frames, --workers and --cores must be at least 1, --price at least 0");
         }
         double secondsPerFrame =
                 secondsPerFrame(Files.isDirectory(measured) ? measured.resolve(OutputNames.SUMMARY) : measured);
@@ -62,11 +68,13 @@ final class PlanCommand extends BaseCommand {
                 .printf(
                         "%d frames at %.3f s on %d workers: %.1f hours, cost %.2f%n",
                         frames, secondsPerFrame, workers, hours, cost);
+        terminal().printf("%.1f CPU-hours on %d cores a worker%n", workerHours * cores, cores);
         if (json.wanted) {
             Map<String, Object> result = new LinkedHashMap<>();
             result.put("secondsPerFrame", secondsPerFrame);
             result.put("hours", hours);
             result.put("cost", cost);
+            result.put("cpuHours", workerHours * cores);
             terminal().json(result);
         }
         return ExitCode.DONE;

@@ -19,6 +19,8 @@ class PlanCommandTest extends CommandTest {
                 folder.toString(),
                 "--workers",
                 "4",
+                "--cores",
+                "8",
                 "--price",
                 "2",
                 "--json");
@@ -36,6 +38,7 @@ class PlanCommandTest extends CommandTest {
         assertThat(json.get("secondsPerFrame").asDouble()).isEqualTo(0.5);
         assertThat(json.get("hours").asDouble()).isEqualTo(2.5);
         assertThat(json.get("cost").asDouble()).isEqualTo(20);
+        assertThat(json.get("cpuHours").asDouble()).isEqualTo(80);
     }
 
     @Test
