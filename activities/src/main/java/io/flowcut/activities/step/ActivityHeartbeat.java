@@ -77,7 +77,7 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     }
 
     /** One JSON object, which reads as either. */
-    private record Both(
+    record Both(
             @JsonUnwrapped StepStats stats, @JsonUnwrapped Work work) {}
 
     @Override

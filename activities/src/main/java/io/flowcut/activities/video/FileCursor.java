@@ -3,6 +3,7 @@ package io.flowcut.activities.video;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A decoder at a frame of a video file. Moving forward decodes on; moving back, or past the next key frame, seeks to the key frame before and
@@ -17,15 +18,15 @@ final class FileCursor implements AutoCloseable {
 
     private final VideoIndex.File index;
     private final Supplier<VideoDecoder> opener;
-    private final boolean seekable;
-    private VideoDecoder decoder;
+    private volatile boolean seekable;
+    private @Nullable VideoDecoder decoder;
     private int current = NONE;
 
+    /** @param opener is called by the first move, since it may have to fetch the file */
     FileCursor(VideoIndex.File index, Supplier<VideoDecoder> opener) {
         this.index = index;
         this.opener = opener;
-        decoder = opener.get();
-        seekable = index.seekable() || decoder.isRaw();
+        seekable = index.seekable();
     }
 
     /** The frame that the decoder holds; negative where it holds none. */
@@ -34,6 +35,10 @@ final class FileCursor implements AutoCloseable {
     }
 
     VideoDecoder decoder() {
+        if (decoder == null) {
+            decoder = opener.get();
+            seekable = index.seekable() || decoder.isRaw();
+        }
         return decoder;
     }
 
@@ -48,6 +53,8 @@ final class FileCursor implements AutoCloseable {
      * @param decoded is told each frame on the way, while the decoder holds it
      */
     boolean moveTo(int wanted, IntConsumer decoded) {
+        // It tells whether the file can be sought in.
+        decoder();
         int key = lastKeyAtOrBefore(wanted);
         if (leadsTo(current, wanted) && forward(wanted, decoded)) {
             return true;
@@ -58,7 +65,7 @@ final class FileCursor implements AutoCloseable {
                 return true;
             }
         }
-        restart();
+        close();
         return forward(wanted, decoded);
     }
 
@@ -70,10 +77,10 @@ final class FileCursor implements AutoCloseable {
 
     private boolean seek(int key, int wanted, IntConsumer decoded) {
         current = UNKNOWN;
-        if (key < 0 || !decoder.seek(index.timestamps()[key]) || !decoder.next()) {
+        if (key < 0 || !decoder().seek(index.timestamps()[key]) || !decoder().next()) {
             return false;
         }
-        int landed = find(decoder.timestamp());
+        int landed = find(decoder().timestamp());
         if (landed < 0 || landed > wanted) {
             return false;
         }
@@ -94,16 +101,9 @@ final class FileCursor implements AutoCloseable {
         return frame;
     }
 
-    private void restart() {
-        VideoDecoder opened = opener.get();
-        decoder.close();
-        decoder = opened;
-        current = NONE;
-    }
-
     private boolean forward(int wanted, IntConsumer decoded) {
         while (current < wanted) {
-            if (!decoder.next() || decoder.timestamp() != index.timestamps()[current + 1]) {
+            if (!decoder().next() || decoder().timestamp() != index.timestamps()[current + 1]) {
                 current = UNKNOWN;
                 return false;
             }
@@ -112,8 +112,13 @@ final class FileCursor implements AutoCloseable {
         return true;
     }
 
+    /** Closes the decoder. A further move opens another one, at the beginning. */
     @Override
     public void close() {
-        decoder.close();
+        if (decoder != null) {
+            decoder.close();
+        }
+        decoder = null;
+        current = NONE;
     }
 }

@@ -38,7 +38,9 @@ final class FileFrames implements FrameSource {
             VideoIndex.File index,
             int longest,
             SharedDecoders decoders) {
-        this.decoders = decoders;
+        // What a decoder makes of damage depends on the frames before, and labels must not depend on who read those.
+        boolean damaged = info.warnings().stream().anyMatch(warning -> warning.contains(FileProbe.DAMAGED));
+        this.decoders = damaged ? SharedDecoders.unshared() : decoders;
         this.storage = storage;
         this.file = file;
         this.info = info;
@@ -46,10 +48,10 @@ final class FileFrames implements FrameSource {
         this.longest = longest;
         content = index.content() == null ? info.digest() : index.content();
         opened = file.path().map(this::asProbed);
-        shared = new SharedDecoders.File(info.digest(), (long) info.width() * info.height());
+        shared = new SharedDecoders.File(info.digest(), opened, (long) info.width() * info.height());
         NativeLibraries.loadVideo();
         converter = new PictureConverter();
-        decoders.join(shared);
+        this.decoders.join(shared);
     }
 
     private FileSystem.Entry asProbed(Path path) {

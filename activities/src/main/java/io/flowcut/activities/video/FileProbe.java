@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * the packets without decoding them. To be used once.
  */
 final class FileProbe {
+    /** How the warning about packets that cannot be decoded begins. */
+    static final String DAMAGED = "the file is damaged: ";
+
     private static final int THREADS = 2;
 
     private final Storage storage;
@@ -139,7 +142,7 @@ final class FileProbe {
             } while (decoder.next());
         }
         if (decoder.damaged() > 0) {
-            warnings.add("the file is damaged: " + decoder.damaged() + " packets could not be decoded");
+            warnings.add(DAMAGED + decoder.damaged() + " packets could not be decoded");
         }
         if (frames < decoder.declaredFrames()) {
             warnings.add(frames + " of the " + decoder.declaredFrames() + " frames that the file declares were found");

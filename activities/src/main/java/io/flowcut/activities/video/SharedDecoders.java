@@ -1,6 +1,7 @@
 package io.flowcut.activities.video;
 
 import io.flowcut.activities.step.StepStoppedException;
+import io.flowcut.activities.storage.FileSystem;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -44,9 +45,10 @@ public final class SharedDecoders implements AutoCloseable {
      * A video file.
      *
      * @param digest tells its content, and how that is read
+     * @param entry where it lies on a disk and when it was written, so that no decoder outlives that; empty for a copy in scratch
      * @param pixels of a frame
      */
-    record File(String digest, long pixels) {}
+    record File(String digest, Optional<FileSystem.Entry> entry, long pixels) {}
 
     private record Frame(File file, int index) {}
 
@@ -106,7 +108,7 @@ public final class SharedDecoders implements AutoCloseable {
     /**
      * A frame, which the caller closes.
      *
-     * @param open opens a further decoder of the file
+     * @param open makes a further cursor in the file, at once
      * @return empty when the frames that come out are not those of the file's index
      */
     Optional<DecodedFrame> read(File file, int wanted, Supplier<FileCursor> open) {
@@ -142,7 +144,7 @@ public final class SharedDecoders implements AutoCloseable {
     private Shared another(File file, Supplier<FileCursor> open) {
         List<Shared> own =
                 decoders.stream().filter(decoder -> decoder.file.equals(file)).toList();
-        if (own.size() >= Collections.frequency(readers, file)) {
+        if (!own.isEmpty() && own.size() >= Collections.frequency(readers, file)) {
             return own.stream().filter(decoder -> !decoder.busy).findFirst().orElse(own.get(0));
         }
         decoders.add(new Shared(file, open.get()));

@@ -24,12 +24,7 @@ public final class WorkingFrames {
         return open(video, storage, SharedDecoders.unshared());
     }
 
-    /** The same for a reader that reduces frames to a longer side anyway. They may have that size, which saves time. */
-    public static FrameSource toReduce(VideoInfo video, Storage storage, int longest) {
-        return isLarge(video) ? open(video, storage) : VideoIndex.open(video, storage, longest);
-    }
-
-    /** The same as the first, with decoders that other readers use as well. */
+    /** The same, with decoders that other readers use as well. */
     public static FrameSource open(VideoInfo video, Storage storage, SharedDecoders decoders) {
         if (isLarge(video)) {
             return new ReducedFrames(video, storage, REDUCED);
@@ -40,6 +35,11 @@ public final class WorkingFrames {
         return ofLarge
                 ? new ReducedFrames(video, storage, LARGEST)
                 : VideoIndex.open(video, storage, Integer.MAX_VALUE, decoders);
+    }
+
+    /** Opens a whole video for a reader that reduces frames to a longer side anyway. They may have that size, which saves time. */
+    public static FrameSource toReduce(VideoInfo video, Storage storage, int longest) {
+        return isLarge(video) ? open(video, storage) : VideoIndex.open(video, storage, longest);
     }
 
     /** The video with the size of the frames that are worked on. */

@@ -3,10 +3,14 @@ package io.flowcut.activities.step;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.workflows.video.StepStats;
 import io.temporal.activity.ActivityExecutionContext;
+import io.temporal.api.common.v1.Payloads;
 import io.temporal.client.ActivityCanceledException;
 import io.temporal.client.ActivityNotExistsException;
 import io.temporal.client.ActivityWorkerShutdownException;
+import io.temporal.common.converter.DataConverter;
+import io.temporal.common.converter.DefaultDataConverter;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -28,6 +32,19 @@ class ActivityHeartbeatTest {
                     }
                     throw failure;
                 }));
+    }
+
+    @Test
+    void statisticsWithWhatAStepIsDoingReadAsEither() {
+        StepStats stats = new StepStats("outline", 3, 0, 1.5);
+        Work work = new Work("calls of the network", 7, 0);
+        DataConverter converter = DefaultDataConverter.STANDARD_INSTANCE;
+
+        Optional<Payloads> sent = converter.toPayloads(new ActivityHeartbeat.Both(stats, work));
+
+        assertThat(converter.fromPayloads(0, sent, StepStats.class, StepStats.class))
+                .isEqualTo(stats);
+        assertThat(converter.fromPayloads(0, sent, Work.class, Work.class)).isEqualTo(work);
     }
 
     @Test

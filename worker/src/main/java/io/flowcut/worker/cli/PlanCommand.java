@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,6 +100,10 @@ final class PlanCommand extends BaseCommand {
                         "this run reused earlier results, so its time says little; label videos that were never labelled"
                                 + " here, or with --set storage.scratch=NEW-FOLDER");
             }
+            // Nearly all of it is the start of the run, which a long job pays once.
+            seconds -= step.path("step").asText().equals(RunSummary.OTHER)
+                    ? step.path("seconds").asDouble()
+                    : 0;
         }
         return seconds / labelled;
     }

@@ -57,6 +57,9 @@ public record RunSummary(
     /** Layout that this program writes. */
     public static final int FORMAT_VERSION = 1;
 
+    /** The row of {@code steps} for the time in which no step ran. */
+    public static final String OTHER = "other";
+
     public RunSummary {
         models = List.copyOf(models);
         steps = List.copyOf(steps);

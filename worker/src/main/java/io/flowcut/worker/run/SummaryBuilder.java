@@ -171,7 +171,7 @@ final class SummaryBuilder {
      */
     private static List<Step> withRest(List<Step> steps, double seconds) {
         double rest = seconds - steps.stream().mapToDouble(Step::seconds).sum();
-        return Stream.concat(steps.stream(), Stream.of(new Step("other", 0, 0, Math.max(0, rest))))
+        return Stream.concat(steps.stream(), Stream.of(new Step(RunSummary.OTHER, 0, 0, Math.max(0, rest))))
                 .toList();
     }
 

@@ -64,8 +64,8 @@ import org.slf4j.LoggerFactory;
  * may name networks for flow and features, or a trained model, in their place.
  */
 public class StandardPipeline implements Pipeline {
-    /** Bytes of decoded frames that chunks share, outside of the heap: 160 frames at 854x480. */
-    private static final long DECODED_FRAMES = 96L << 20;
+    /** Bytes of decoded frames that chunks share, outside of the heap: 270 frames at 854x480, or two short clips. */
+    private static final long DECODED_FRAMES = 160L << 20;
 
     /** The decoders of two full HD videos stay open between their chunks. */
     private static final long SPARE_PIXELS = 2L * 1920 * 1080;

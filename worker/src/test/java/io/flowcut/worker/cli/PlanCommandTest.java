@@ -27,7 +27,8 @@ class PlanCommandTest extends CommandTest {
     }
 
     private static String run(int reused) {
-        return "{\"seconds\": 50, \"counts\": {\"frames\": 100}, \"steps\": [{\"reused\": " + reused + "}]}";
+        return "{\"seconds\": 53, \"counts\": {\"frames\": 100}, \"steps\": [{\"reused\": " + reused
+                + "}, {\"step\": \"other\", \"seconds\": 3}]}";
     }
 
     @Test
