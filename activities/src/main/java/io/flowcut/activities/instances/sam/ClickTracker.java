@@ -40,7 +40,7 @@ public final class ClickTracker implements AutoCloseable {
         this.width = width;
         this.height = height;
         model = SamSegmenter.open(runtime, name);
-        Segmenter segmenter = new SamSegmenter(model, frames, KEPT_BYTES, () -> {});
+        Segmenter segmenter = new SamSegmenter(model, Sam::side, frames, KEPT_BYTES, () -> {});
         Crops crops = new Crops(width, height);
         choice = new ClickChoice(segmenter, crops, width, height);
         search = new ObjectSearch(segmenter, crops);

@@ -40,7 +40,8 @@ public final class SamRefiner implements AutoCloseable {
      * @return the masks of each frame
      */
     public List<List<FrameMask>> process(Shot shot, Runnable alive) {
-        Segmenter segmenter = new SamSegmenter(model, shot.pictures()::get, SamSegmenter.KEPT_BYTES, alive);
+        Segmenter segmenter =
+                new SamSegmenter(model, Sam::fastSide, shot.pictures()::get, SamSegmenter.KEPT_BYTES, alive);
         return new ShotMasks(shot, segmenter, flow).process();
     }
 

@@ -17,6 +17,7 @@ import io.flowcut.activities.video.RgbImage;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /** Puts the questions about a shot to SAM 2.1. Thread-safe. */
@@ -40,15 +41,21 @@ final class SamSegmenter implements Segmenter {
 
     /**
      * @param model stays open
+     * @param input the height and width at which it sees crops
      * @param keptBytes at most {@link #KEPT_BYTES}
      * @param alive run before each question; may throw to end the work
      */
-    SamSegmenter(Model<Sam> model, IntFunction<RgbImage> frames, long keptBytes, Runnable alive) {
+    SamSegmenter(
+            Model<Sam> model,
+            Function<Sam, Integer> input,
+            IntFunction<RgbImage> frames,
+            long keptBytes,
+            Runnable alive) {
         this.model = model;
         this.frames = frames;
         this.alive = alive;
         tensors = new ImageTensor(model.card().input());
-        side = model.run("loading", Sam::side);
+        side = model.run("loading", input);
         seen = Caffeine.newBuilder()
                 .maximumSize(keptBytes / (BYTES_PER_PIXEL * side * side))
                 .executor(Runnable::run)

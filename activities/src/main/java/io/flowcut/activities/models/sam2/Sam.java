@@ -68,14 +68,22 @@ public final class Sam implements AutoCloseable {
     }
 
     private static int side(JsonNode config) {
-        // All sizes were trained at 1024. Tiny and small lose little at 448, where their attention windows of 14
-        // tokens need no padding. The wider ones lose their lead.
-        return config.at("/vision_config/backbone_config/hidden_size").asInt() > SMALL_WIDTH ? 1024 : 448;
+        // All sizes were trained at 1024. Tiny and small lose little at half of that, and the wider ones lose their
+        // lead.
+        return config.at("/vision_config/backbone_config/hidden_size").asInt() > SMALL_WIDTH ? 1024 : 512;
     }
 
     /** The height and width of the images that suit this size of the network. */
     public int side() {
         return side;
+    }
+
+    /**
+     * The same where many answers vote, so that each may be a little worse. At 448 the attention windows of tiny and small, of 14 tokens,
+     * need no padding.
+     */
+    public int fastSide() {
+        return side == 512 ? 448 : side;
     }
 
     /**
