@@ -1,6 +1,5 @@
 package io.flowcut.worker.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.storage.Json;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -19,10 +18,6 @@ public record Terminal(PrintWriter out, PrintWriter err, boolean interactive) {
 
     /** The one line of JSON that ends the output of a command with {@code --json}. */
     void json(Object value) {
-        try {
-            out.println(Json.COMPACT.writeValueAsString(value));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the result cannot be written as JSON", e);
-        }
+        out.println(Json.text(value));
     }
 }

@@ -1,6 +1,5 @@
 package io.flowcut.worker.run;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
@@ -132,11 +131,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
     }
 
     private static byte[] line(VideoSource video) {
-        try {
-            return (Json.COMPACT.writeValueAsString(video) + "\n").getBytes(StandardCharsets.UTF_8);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a video source cannot be written as JSON", e);
-        }
+        return (Json.text(video) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** A job that the service has. */

@@ -1,7 +1,6 @@
 package io.flowcut.activities.training.rounds;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.export.YouTubeVisWriter;
 import io.flowcut.activities.dataset.vis.VisFile;
@@ -146,11 +145,7 @@ public final class NextLabels {
         description.put("formatVersion", 1);
         description.put("digest", digest);
         description.put("labelledFrom", dataset.digest());
-        try {
-            return (Json.COMPACT.writeValueAsString(description) + "\n").getBytes(StandardCharsets.UTF_8);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a description of a dataset cannot be written", e);
-        }
+        return (Json.text(description) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /**
