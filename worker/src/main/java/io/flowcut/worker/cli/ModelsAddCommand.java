@@ -1,6 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.store.ImageSize;
@@ -9,7 +10,6 @@ import io.flowcut.activities.models.store.install.HubModels;
 import io.flowcut.activities.models.store.install.ModelAdder;
 import io.flowcut.activities.models.store.install.ModelAdder.Added;
 import io.flowcut.activities.storage.AnyFiles;
-import io.flowcut.worker.config.ClassFile;
 import io.flowcut.worker.config.FlowCutConfig;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.classes.CropFiles;
 import io.flowcut.activities.classes.ExampleFolder;
 import io.flowcut.activities.dataset.benchmark.DatasetOpener;
@@ -11,7 +12,6 @@ import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Storage;
-import io.flowcut.worker.config.ClassFile;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;

@@ -4,8 +4,11 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.dataset.correction.Corrections.CheckedTrack;
 import io.flowcut.activities.dataset.correction.CvatMatching.Match;
-import io.flowcut.activities.dataset.correction.CvatTask.CvatTrack;
 import io.flowcut.activities.dataset.export.CvatExport;
+import io.flowcut.activities.dataset.labels.CvatFile;
+import io.flowcut.activities.dataset.labels.CvatFrames;
+import io.flowcut.activities.dataset.labels.CvatTask;
+import io.flowcut.activities.dataset.labels.CvatTask.CvatTrack;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;

@@ -1,6 +1,9 @@
 package io.flowcut.activities.dataset.correction;
 
-import io.flowcut.activities.dataset.correction.CvatTask.CvatTrack;
+import io.flowcut.activities.dataset.labels.CvatFrames;
+import io.flowcut.activities.dataset.labels.CvatShape;
+import io.flowcut.activities.dataset.labels.CvatTask;
+import io.flowcut.activities.dataset.labels.CvatTask.CvatTrack;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.VideoTracks;

@@ -1,7 +1,9 @@
 package io.flowcut.activities.dataset.correction;
 
-import io.flowcut.activities.dataset.correction.CvatTask.CvatTrack;
 import io.flowcut.activities.dataset.correction.KnownTracks.Known;
+import io.flowcut.activities.dataset.labels.CvatFrames;
+import io.flowcut.activities.dataset.labels.CvatShape;
+import io.flowcut.activities.dataset.labels.CvatTask.CvatTrack;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;

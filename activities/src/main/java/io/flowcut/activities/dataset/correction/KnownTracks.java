@@ -1,8 +1,10 @@
 package io.flowcut.activities.dataset.correction;
 
-import io.flowcut.activities.dataset.correction.CvatShape.Polygon;
-import io.flowcut.activities.dataset.correction.CvatTask.CvatTrack;
 import io.flowcut.activities.dataset.export.CvatExport;
+import io.flowcut.activities.dataset.labels.CvatShape;
+import io.flowcut.activities.dataset.labels.CvatShape.Polygon;
+import io.flowcut.activities.dataset.labels.CvatTask;
+import io.flowcut.activities.dataset.labels.CvatTask.CvatTrack;
 import io.flowcut.activities.mask.Outline;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.within;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.activities.dataset.correction.Corrections.CheckedTrack;
 import io.flowcut.activities.dataset.export.CvatExport;
+import io.flowcut.activities.dataset.labels.CvatTask;
 import io.flowcut.activities.mask.Outline;
 import io.flowcut.activities.mask.Polygons;
 import io.flowcut.activities.mask.Rle;

@@ -1,4 +1,4 @@
-package io.flowcut.activities.dataset.correction;
+package io.flowcut.activities.dataset.labels;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 

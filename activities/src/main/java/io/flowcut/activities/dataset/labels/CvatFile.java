@@ -1,8 +1,8 @@
-package io.flowcut.activities.dataset.correction;
+package io.flowcut.activities.dataset.labels;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.correction.CvatTask.CvatTrack;
+import io.flowcut.activities.dataset.labels.CvatTask.CvatTrack;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import javax.xml.stream.XMLInputFactory;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param labels the label list of the task or project, in order
  * @param unread tracks whose shapes cover no area, a line of text for each
  */
-record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> unread) {
+public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> unread) {
     private static final Set<String> UPLOADED = Set.of("auto", "file");
     private static final String EXPORT = "export the task from CVAT as \"CVAT for video 1.1\"";
 
@@ -38,15 +39,52 @@ record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> unread) 
      *
      * @throws FlowCutException of type BadInput that names the place when it is no such file
      */
-    static CvatFile read(Path file) {
+    public static CvatFile read(Path file) {
+        return new Parser(file).parse();
+    }
+
+    /** Shows each element as it begins, with the names of those that are open, itself last. What describes the tasks goes to {@code meta}. */
+    static void walk(Path file, CvatMeta meta, BiConsumer<List<String>, CvatElement> visitor) {
+        XMLInputFactory factory = XMLInputFactory.newFactory();
+        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
+        List<String> open = new ArrayList<>();
+        StringBuilder text = new StringBuilder();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             in.mark(2);
             boolean zipped = in.read() == 'P' && in.read() == 'K';
             in.reset();
-            return new Parser(file).parse(zipped ? annotations(file, in) : in);
+            XMLStreamReader xml = factory.createXMLStreamReader(zipped ? annotations(file, in) : in);
+            while (xml.hasNext()) {
+                switch (xml.next()) {
+                    case XMLStreamConstants.START_ELEMENT -> {
+                        open.add(xml.getLocalName());
+                        text.setLength(0);
+                        if (isInMeta(open)) {
+                            meta.begin(open.get(open.size() - 2), xml.getLocalName());
+                        }
+                        visitor.accept(open, new CvatElement(file, xml));
+                    }
+                    case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> text.append(xml.getText());
+                    case XMLStreamConstants.END_ELEMENT -> {
+                        if (isInMeta(open)) {
+                            meta.end(open.get(open.size() - 2), text.toString(), new CvatElement(file, xml));
+                        }
+                        open.remove(open.size() - 1);
+                    }
+                    default -> {}
+                }
+            }
+        } catch (XMLStreamException e) {
+            String cause = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
+            throw badInput(file.toString(), "not XML that CVAT writes: " + cause);
         } catch (IOException e) {
             throw badInput(file.toString(), "cannot be read: " + e.getMessage());
         }
+    }
+
+    private static boolean isInMeta(List<String> open) {
+        return open.size() > 2 && open.get(1).equals("meta");
     }
 
     private static InputStream annotations(Path file, InputStream in) throws IOException {
@@ -63,8 +101,7 @@ record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> unread) 
 
     private static final class Parser {
         private final Path file;
-        private final List<String> open = new ArrayList<>();
-        private final StringBuilder text = new StringBuilder();
+
         private final CvatMeta meta = new CvatMeta();
         private final List<String> unread = new ArrayList<>();
         private @Nullable CvatTrack track;
@@ -74,33 +111,8 @@ record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> unread) 
             this.file = file;
         }
 
-        CvatFile parse(InputStream in) {
-            XMLInputFactory factory = XMLInputFactory.newFactory();
-            factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-            factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
-            try {
-                XMLStreamReader xml = factory.createXMLStreamReader(in);
-                while (xml.hasNext()) {
-                    switch (xml.next()) {
-                        case XMLStreamConstants.START_ELEMENT -> {
-                            open.add(xml.getLocalName());
-                            text.setLength(0);
-                            begin(new CvatElement(file, xml));
-                        }
-                        case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> text.append(xml.getText());
-                        case XMLStreamConstants.END_ELEMENT -> {
-                            if (open.size() > 2 && open.get(1).equals("meta")) {
-                                meta.end(open.get(open.size() - 2), text.toString(), new CvatElement(file, xml));
-                            }
-                            open.remove(open.size() - 1);
-                        }
-                        default -> {}
-                    }
-                }
-            } catch (XMLStreamException e) {
-                String cause = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
-                throw badInput(file.toString(), "not XML that CVAT writes: " + cause);
-            }
+        CvatFile parse() {
+            walk(file, meta, this::begin);
             List<CvatTask> tasks = meta.tasks();
             if (tasks.isEmpty()) {
                 throw badInput(file.toString(), "no tracks; " + EXPORT);
@@ -108,14 +120,12 @@ record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> unread) 
             return new CvatFile(tasks, meta.labels(), unread);
         }
 
-        private void begin(CvatElement element) {
+        private void begin(List<String> open, CvatElement element) {
             String section = open.size() > 1 ? open.get(1) : "";
             if (section.equals("image")) {
                 throw element.broken("\"CVAT for images\", which cuts tracks into single frames; " + EXPORT);
             }
-            if (section.equals("meta") && open.size() > 2) {
-                meta.begin(open.get(open.size() - 2), element.name());
-            }
+
             if (section.equals("track") && open.size() == 2) {
                 int group = element.find("group_id").isPresent() ? element.whole("group_id") : 0;
                 boolean uploaded =

@@ -1,4 +1,4 @@
-package io.flowcut.activities.dataset.correction;
+package io.flowcut.activities.dataset.labels;
 
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Polygons;
@@ -14,14 +14,14 @@ import java.util.Optional;
  * @param outside whether the object is not to be seen from here on
  * @param layer CVAT's z_order: a higher one is in front
  */
-record CvatShape(boolean keyframe, boolean outside, int layer, Area area) {
+public record CvatShape(boolean keyframe, boolean outside, int layer, Area area) {
     /** Corners of the polygon that stands for an ellipse: less than a tenth of a pixel beside it, up to 500 pixels across. */
     private static final int ELLIPSE = 128;
 
     private static final double ROUNDING = 0.0051;
 
     /** What a shape covers. */
-    sealed interface Area {
+    public sealed interface Area {
         Rle mask(int width, int height);
 
         /** The same on frames that are so many times as wide and as high. */
@@ -29,7 +29,7 @@ record CvatShape(boolean keyframe, boolean outside, int layer, Area area) {
     }
 
     /** @param corners x and y of each corner in turn */
-    record Polygon(double[] corners) implements Area {
+    public record Polygon(double[] corners) implements Area {
         @Override
         public Rle mask(int width, int height) {
             return Polygons.rasterize(List.of(corners), width, height);
@@ -49,7 +49,7 @@ record CvatShape(boolean keyframe, boolean outside, int layer, Area area) {
         }
 
         /** Whether it is as FlowCut writes them, with corners on the middles of pixel edges. Hardly a corner that a person moved lies there. */
-        boolean isOnHalfPixels() {
+        public boolean isOnHalfPixels() {
             return Arrays.stream(corners).allMatch(corner -> 2 * corner == Math.rint(2 * corner))
                     && Arrays.stream(corners).anyMatch(corner -> corner != Math.rint(corner));
         }
@@ -62,7 +62,8 @@ record CvatShape(boolean keyframe, boolean outside, int layer, Area area) {
      * @param scaleX how many pixels of the video one of the box is wide
      * @param scaleY the same for its height
      */
-    record Brush(int left, int top, int columns, int rows, int[] counts, double scaleX, double scaleY) implements Area {
+    public record Brush(int left, int top, int columns, int rows, int[] counts, double scaleX, double scaleY)
+            implements Area {
         @Override
         public Rle mask(int width, int height) {
             BinaryMask mask = BinaryMask.empty((int) Math.round(width / scaleX), (int) Math.round(height / scaleY));

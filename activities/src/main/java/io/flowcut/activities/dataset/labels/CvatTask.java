@@ -1,4 +1,4 @@
-package io.flowcut.activities.dataset.correction;
+package io.flowcut.activities.dataset.labels;
 
 import io.flowcut.activities.matching.VideoTracks;
 import java.util.ArrayList;
@@ -36,13 +36,13 @@ public record CvatTask(
      * @param uploaded whether it is as it was uploaded; CVAT gives a track another source when a person edits it
      * @param shapes by frame; empty where the track is of a kind that cannot be read
      */
-    record CvatTrack(String label, int group, boolean uploaded, NavigableMap<Integer, CvatShape> shapes) {
+    public record CvatTrack(String label, int group, boolean uploaded, NavigableMap<Integer, CvatShape> shapes) {
         CvatTrack with(NavigableMap<Integer, CvatShape> others) {
             return new CvatTrack(label, group, uploaded, others);
         }
 
         /** Whether a shape of it is a polygon as FlowCut writes them, which nobody touched. */
-        boolean looksUntouched(CvatShape shape) {
+        public boolean looksUntouched(CvatShape shape) {
             return uploaded
                     && shape.layer() == 0
                     && shape.area() instanceof CvatShape.Polygon polygon
@@ -56,14 +56,14 @@ public record CvatTask(
     }
 
     /** Whether its frames are those of a video, or a smaller or larger copy of them. */
-    boolean hasShapeOf(VideoTracks video) {
+    public boolean hasShapeOf(VideoTracks video) {
         return width == 0
                 || ((long) width * height <= MOST_PIXELS
                         && Math.abs((double) height * video.width() / width / video.height() - 1) <= SAME_SHAPE);
     }
 
     /** The task in the pixels of a video whose shape it has. */
-    CvatTask at(VideoTracks video) {
+    public CvatTask at(VideoTracks video) {
         if (width == 0 || (width == video.width() && height == video.height())) {
             return this;
         }
@@ -78,7 +78,7 @@ public record CvatTask(
         return new CvatTask(names, exported, shown, video.width(), video.height(), scaled);
     }
 
-    CvatFrames frames(VideoTracks video) {
+    public CvatFrames frames(VideoTracks video) {
         return shown.orElseGet(() -> new CvatFrames(0, 1, video.frames()));
     }
 

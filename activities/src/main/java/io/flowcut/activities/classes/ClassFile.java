@@ -1,4 +1,4 @@
-package io.flowcut.worker.config;
+package io.flowcut.activities.classes;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.JsonParser;
@@ -87,8 +87,17 @@ public final class ClassFile {
      * @throws FlowCutException of type BadInput when it cannot be read, of type Config with what is wrong in it
      */
     public static List<Definition> read(FileSystem files, String file) {
+        return checked(file, unchecked(files, file));
+    }
+
+    /** The names that the numbers in a dataset's labels stand for; "object" may be among them. */
+    public static List<String> names(FileSystem files, String file) {
+        return unchecked(files, file).stream().map(Definition::name).toList();
+    }
+
+    private static List<Definition> unchecked(FileSystem files, String file) {
         try (InputStream in = files.open(require(files, file)).orElseThrow(() -> missing(file))) {
-            return parse(file, in);
+            return new ClassFile(file).parse(in);
         } catch (IOException e) {
             throw new FlowCutException(ErrorType.BAD_INPUT, file + ": cannot be read: " + e.getMessage(), e);
         }
@@ -114,8 +123,8 @@ public final class ClassFile {
         return FlowCutException.badInput(file, "no such file of classes");
     }
 
-    static List<Definition> parse(String file, InputStream content) throws IOException {
-        return new ClassFile(file).parse(content);
+    public static List<Definition> parse(String file, InputStream content) throws IOException {
+        return checked(file, new ClassFile(file).parse(content));
     }
 
     private List<Definition> parse(InputStream in) throws IOException {
@@ -133,10 +142,13 @@ public final class ClassFile {
         if (classes.isEmpty()) {
             throw refused(ending.matches("ya?ml") ? EXPECTED : "no classes in this file");
         }
+        return classes;
+    }
+
+    private static List<Definition> checked(String file, List<Definition> all) {
         // FlowCut's own exports end with the name for tracks without a class, which comes last again by itself.
-        if (classes.size() > 1 && classes.get(classes.size() - 1).name().equals(ClassNames.NONE)) {
-            classes = classes.subList(0, classes.size() - 1);
-        }
+        boolean unnamed = all.size() > 1 && all.get(all.size() - 1).name().equals(ClassNames.NONE);
+        List<Definition> classes = unnamed ? all.subList(0, all.size() - 1) : all;
         ClassNames.check(classes.stream().map(Definition::name).toList(), file);
         return classes;
     }

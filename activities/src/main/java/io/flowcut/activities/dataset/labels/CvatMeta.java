@@ -1,6 +1,6 @@
-package io.flowcut.activities.dataset.correction;
+package io.flowcut.activities.dataset.labels;
 
-import io.flowcut.activities.dataset.correction.CvatTask.CvatTrack;
+import io.flowcut.activities.dataset.labels.CvatTask.CvatTrack;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -32,6 +32,7 @@ final class CvatMeta {
         private int step = 1;
         private int width;
         private int height;
+        private int offset;
 
         /** A part that begins later ends where it says, also when the length of the whole stands beside it. */
         int shown() {
@@ -46,7 +47,7 @@ final class CvatMeta {
                     .allMatch(shape -> shape.getValue().outside() || frames.shows(shape.getKey()));
         }
 
-        CvatTask task(int offset) {
+        CvatTask task() {
             return new CvatTask(
                     Stream.of(source, name).filter(text -> !text.isEmpty()).toList(),
                     !id.isEmpty() || !source.isEmpty(),
@@ -117,14 +118,23 @@ final class CvatMeta {
 
     /** Takes a track. */
     void add(CvatTrack track, CvatElement element) {
+        of(element).tracks.add(track);
+    }
+
+    /** The video of a track, with the number of its first frame in the file; {@link #tasks} has been called. */
+    Label.Image video(CvatElement track) {
+        Draft task = of(track);
+        return new Label.Image(task.name + "/" + task.source, task.offset, task.width, task.height);
+    }
+
+    private Draft of(CvatElement element) {
         String id = element.find("task_id").orElse("");
-        Draft task = drafts.size() < 2
+        return drafts.size() < 2
                 ? last()
                 : drafts.stream()
                         .filter(draft -> draft.id.equals(id))
                         .findFirst()
                         .orElseThrow(() -> element.broken("a track of the task \"" + id + "\", which the file lacks"));
-        task.tracks.add(track);
     }
 
     /**
@@ -132,23 +142,23 @@ final class CvatMeta {
      * for the first.
      */
     List<CvatTask> tasks() {
-        List<Integer> offsets = new ArrayList<>();
+
         boolean counted = true;
         int offset = 0;
         String subset = "";
         for (Draft draft : drafts) {
             offset = draft.subset.equals(subset) ? offset : 0;
             subset = draft.subset;
-            offsets.add(offset);
+            draft.offset = offset;
             counted &= draft.isFrom(offset);
             offset += draft.start + draft.step * draft.size;
         }
-        List<CvatTask> tasks = new ArrayList<>();
-        for (int i = 0; i < drafts.size(); i++) {
-            if (drafts.get(i).size > 0 || !drafts.get(i).tracks.isEmpty()) {
-                tasks.add(drafts.get(i).task(counted ? offsets.get(i) : 0));
-            }
+        if (!counted) {
+            drafts.forEach(draft -> draft.offset = 0);
         }
-        return tasks;
+        return drafts.stream()
+                .filter(draft -> draft.size > 0 || !draft.tracks.isEmpty())
+                .map(Draft::task)
+                .toList();
     }
 }

@@ -1,0 +1,102 @@
+package io.flowcut.activities.dataset.labels;
+
+import io.flowcut.activities.storage.TextFile;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** A line of numbers in a text file, with any of the separators and encodings that editors and spreadsheets write. */
+record NumberRow(Path file, int line, List<String> cells) {
+    private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
+    private static final Pattern NOT_COMMAS = Pattern.compile("\\h*[;\\t|]\\h*");
+    private static final Pattern SPACE_BETWEEN_NUMBERS = Pattern.compile("\\d\\h+[-\\d]");
+    private static final Pattern COMMAS = Pattern.compile("\\h*,\\h*");
+    private static final Pattern SPACES = Pattern.compile("\\h+");
+    private static final Pattern QUOTED_CELL = Pattern.compile("\"(\\d*),(\\d+)\"");
+    private static final Pattern NOISE = Pattern.compile("[\"\\x{feff}\\x1a]");
+
+    /** Lines that may stand above the first row: titles and headings. */
+    private static final int HEADINGS = 5;
+
+    /** Reads rows for as long as the reader returns true. A file that does not soon begin with numbers has none. */
+    static void read(Path file, Predicate<NumberRow> reader) {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            in.mark(2);
+            byte[] start = in.readNBytes(2);
+            in.reset();
+            BufferedReader lines = new BufferedReader(new InputStreamReader(in, TextFile.charset(start)));
+            int headings = 0;
+            boolean begun = false;
+            int number = 1;
+            for (String line = lines.readLine(); line != null; line = lines.readLine(), number++) {
+                List<String> cells = cells(line);
+                if (cells.isEmpty() || cells.get(0).startsWith("#")) {
+                    continue;
+                }
+                begun |= cells.size() > 1 && isNumber(cells.get(0)) && isNumber(cells.get(1));
+                if (begun ? !reader.test(new NumberRow(file, number, cells)) : ++headings > HEADINGS) {
+                    return;
+                }
+            }
+        } catch (IOException e) {
+            throw FlowCutException.badInput(file.toString(), "cannot be read: " + e.getMessage());
+        }
+    }
+
+    static void forEach(Path file, Consumer<NumberRow> reader) {
+        read(file, row -> {
+            reader.accept(row);
+            return true;
+        });
+    }
+
+    private static List<String> cells(String line) {
+        String text = NOISE.matcher(QUOTED_CELL.matcher(line).replaceAll("$1.$2"))
+                .replaceAll("")
+                .strip();
+        Pattern separator = NOT_COMMAS.matcher(text).find()
+                ? NOT_COMMAS
+                : SPACE_BETWEEN_NUMBERS.matcher(text).find() ? SPACES : COMMAS;
+        // Between other separators, a comma is a decimal comma.
+        return text.isEmpty()
+                ? List.of()
+                : List.of(separator.split(separator == COMMAS ? text : text.replace(',', '.')));
+    }
+
+    static boolean isNumber(String cell) {
+        return NUMBER.matcher(cell).matches();
+    }
+
+    int size() {
+        return cells.size();
+    }
+
+    double number(int column) {
+        String cell = cells.get(column);
+        if (!isNumber(cell) || !Double.isFinite(Double.parseDouble(cell))) {
+            throw broken("column " + (column + 1) + " is not a number");
+        }
+        return Double.parseDouble(cell);
+    }
+
+    int whole(int column) {
+        double number = number(column);
+        if (number != (int) number) {
+            throw broken("column " + (column + 1) + " is not a whole number");
+        }
+        return (int) number;
+    }
+
+    FlowCutException broken(String cause) {
+        return FlowCutException.badInput(file + " line " + line, cause);
+    }
+}

@@ -1,0 +1,106 @@
+package io.flowcut.activities.dataset.labels;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.activities.mask.Polygons;
+import io.flowcut.activities.mask.Rle;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of an object, in the coordinates of its labels.
+ *
+ * @param points x and y in turn: two corners of a box, the corners of each polygon, or points on the object
+ * @param mask only of that kind
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record Shape(
+        Kind kind, List<double[]> points, @Nullable Rle mask) {
+    /** The kinds, from those that say least of an object to those that say most. */
+    public enum Kind {
+        /** No object: the label only tells that its image is a part of the dataset. */
+        NONE,
+        /** A crowd or a distractor, which evaluations ignore. */
+        IGNORED,
+        /** The object is not visible from this frame on. */
+        OUTSIDE,
+        POINTS,
+        BOX,
+        POLYGONS,
+        MASK
+    }
+
+    static Shape of(Kind kind, double... points) {
+        return new Shape(kind, points.length == 0 ? List.of() : List.of(points), null);
+    }
+
+    static Shape of(Rle mask) {
+        return new Shape(Kind.MASK, List.of(), mask);
+    }
+
+    /** Converters write boxes as upright rectangles into formats for polygons. */
+    static Shape ofPolygons(List<double[]> polygons) {
+        Shape shape = new Shape(Kind.POLYGONS, polygons, null);
+        double[] first = polygons.get(0);
+        double[] box = shape.bounds();
+        boolean rectangle = polygons.size() == 1
+                && first.length >= 8
+                && first.length <= 10
+                && IntStream.range(0, first.length).allMatch(i -> first[i] == box[i % 2] || first[i] == box[2 + i % 2]);
+        return rectangle ? of(Kind.BOX, box) : shape;
+    }
+
+    public boolean showsObject() {
+        return kind.compareTo(Kind.POINTS) >= 0;
+    }
+
+    /** Whether it tells the pixels of its object. */
+    public boolean givesMask() {
+        return kind.compareTo(Kind.POLYGONS) >= 0;
+    }
+
+    /** Left, top, right and bottom of its points. */
+    public double[] bounds() {
+        double[] box = {Double.MAX_VALUE, Double.MAX_VALUE, -Double.MAX_VALUE, -Double.MAX_VALUE};
+        for (double[] some : points) {
+            for (int i = 0; i < some.length; i++) {
+                box[i % 2] = Math.min(box[i % 2], some[i]);
+                box[2 + i % 2] = Math.max(box[2 + i % 2], some[i]);
+            }
+        }
+        return box;
+    }
+
+    /** The same with its points multiplied. A mask covers the whole image at any size. */
+    public Shape scaled(double x, double y) {
+        List<double[]> scaled = points.stream()
+                .map(some -> IntStream.range(0, some.length)
+                        .mapToDouble(i -> some[i] * (i % 2 == 0 ? x : y))
+                        .toArray())
+                .toList();
+        return new Shape(kind, scaled, mask);
+    }
+
+    /** Its pixels in a frame of the size that its points count in. What lies beyond the edge is cut off, so it may be empty. */
+    public Rle pixels(int width, int height) {
+        if (mask != null) {
+            return mask.resized(width, height);
+        }
+        if (kind == Kind.POLYGONS) {
+            return Polygons.rasterize(points, width, height);
+        }
+        double[] box = bounds();
+        int left = pixel(box[0], width);
+        int top = pixel(box[1], height);
+        int columns = Math.min(width - left, Math.max(box[2] > 0 ? 1 : 0, pixel(box[2], width) - left));
+        int rows = Math.min(height - top, Math.max(box[3] > 0 ? 1 : 0, pixel(box[3], height) - top));
+        return columns == 0 || rows == 0
+                ? Rle.full(width, height).inverted()
+                : Rle.full(columns, rows).placed(left, top, width, height);
+    }
+
+    /** Rounds halves up also where a normalised coordinate falls just short of one. */
+    private static int pixel(double coordinate, int side) {
+        return (int) Math.max(0, Math.min(side, Math.round(coordinate + 0.01)));
+    }
+}
