@@ -3,36 +3,36 @@ package io.flowcut.activities.assembly;
 import io.flowcut.activities.dataset.LabelFiles;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.step.ActivityBoundary;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.assembly.AssemblyActivities;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
+import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
+import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 
 /** The steps that put a training dataset together as Temporal activities. */
 public final class AssemblyActivitiesImpl implements AssemblyActivities {
     private final SegmentSelector selector;
     private final TrainingDataset dataset;
-    private final FileSystem outputs;
+    private final Storage storage;
 
-    /**
-     * @param files opens the files of label outputs
-     * @param outputs where the folder lies that a request names
-     */
-    public AssemblyActivitiesImpl(ArtifactStore store, LabelFiles files, FileSystem outputs) {
-        this.outputs = outputs;
-        selector = new SegmentSelector(store, files);
-        dataset = new TrainingDataset(store);
+    public AssemblyActivitiesImpl(Storage storage) {
+        this.storage = storage;
+        selector = new SegmentSelector(storage.artifacts(), LabelFiles.of(storage.files()));
+        dataset = new TrainingDataset(storage.artifacts());
     }
 
     @Override
     public SegmentSelection selectSegments(SelectRequest request) {
-        return ActivityBoundary.call(progress -> selector.process(request, progress));
+        return ActivityBoundary.call(progress -> DatasetFiles.isDataset(storage.files(), Location.of(request.labels()))
+                ? new AnnotatedSelector(storage, request, progress).process()
+                : selector.process(request, progress));
     }
 
     @Override
     public AssemblyResult writeDataset(WriteRequest request) {
         return ActivityBoundary.call(
-                progress -> dataset.write(request, new OutputFolder(outputs, request.output()), progress));
+                progress -> dataset.write(request, new OutputFolder(storage.files(), request.output()), progress));
     }
 }

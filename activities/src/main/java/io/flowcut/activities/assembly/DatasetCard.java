@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Describes a training dataset: for machines (dataset.json) and for people (README.md). */
 final class DatasetCard {
@@ -109,9 +110,7 @@ final class DatasetCard {
             """);
         text.append("# ").append(request.name()).append("\n\n");
         text.append("Training segments for video instance segmentation, made by FlowCut (arXiv 2505.13174)"
-                        + (labelledBy.stream().anyMatch(PipelineConfig::isSupervised)
-                                ? " with networks that learned from human annotation"
-                                : " with no human annotation")
+                        + supervision()
                         + ": frames of a video at most ")
                 .append(config.maxGap())
                 .append(" apart, with the masks of every object that is found in both.\n\n")
@@ -143,13 +142,42 @@ final class DatasetCard {
                 digest));
         text.append("\n"
                 + "## Limits\n\n"
-                + "The labels are the output of an algorithm: "
-                + (labelledBy.stream().allMatch(method -> method.startsWith(PipelineConfig.DETECTOR))
-                        ? "they show what a detector found, and small or hidden objects may be missing."
-                        : "they show what moves against the camera, objects that move alike may be one, and what stands still is missing.")
-                + " The frames are not part of the"
+                + limits() + "The frames are not part of the"
                 + " dataset; videos.jsonl says where they lie, and their licence is that of the videos.\n");
         return text.toString();
+    }
+
+    private String supervision() {
+        if (labelledBy.contains(AnnotatedSelector.LABELLED_BY)) {
+            return " with the masks of annotated datasets";
+        }
+        return labelledBy.stream().anyMatch(PipelineConfig::isSupervised)
+                ? " with networks that learned from human annotation"
+                : " with no human annotation";
+    }
+
+    private String limits() {
+        List<String> methods = labelledBy.stream()
+                .filter(method -> !method.equals(AnnotatedSelector.LABELLED_BY))
+                .toList();
+        boolean mixed = methods.size() < labelledBy.size();
+        String given = mixed
+                ? "The masks of annotated datasets are taken as they are, without these filters; an image is a segment of one frame twice. "
+                : "";
+        if (methods.isEmpty()) {
+            return given;
+        }
+        return given + (mixed ? "The other labels" : "The labels") + " are the output of an algorithm: "
+                + methods.stream().map(DatasetCard::limit).distinct().sorted().collect(Collectors.joining("; ")) + ". ";
+    }
+
+    private static String limit(String method) {
+        if (method.startsWith("prompts")) {
+            return "they show the objects that were given as prompts, and others may be missing";
+        }
+        return method.startsWith(PipelineConfig.DETECTOR)
+                ? "they show what a detector found, and small or hidden objects may be missing"
+                : "they show what moves against the camera, objects that move alike may be one, and what stands still is missing";
     }
 
     private void appendClasses(StringBuilder text) {

@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ final class DatasetVideos {
      * @param offset where its first segment begins, in bytes from the start of the selection's segments
      * @param segments number of its segments, at least 1
      * @param ignored the pixels that were not looked at; null where there are none
+     * @param split the side that an annotated dataset has it on, {@code train} or {@code val}; null where it says none
      */
     record IndexedVideo(
             String videoId,
@@ -46,7 +49,15 @@ final class DatasetVideos {
             int segments,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Rle ignored) {
+            Rle ignored,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String split) {
+        /** Whether its labels are those of an annotated dataset, and not FlowCut's. */
+        boolean annotated() {
+            return labelledBy.equals(AnnotatedSelector.LABELLED_BY);
+        }
+
         /** The same for videos whose segments may be duplicates. Other regions of one file show other objects. */
         private String identity() {
             return ignored == null
@@ -96,8 +107,9 @@ final class DatasetVideos {
         }
         Collection<String> validation = validation(
                 byDigest.values().stream()
-                        .map(sources -> sources.get(0).video().digest())
-                        .collect(Collectors.toSet()),
+                        .flatMap(List::stream)
+                        .map(Source::video)
+                        .toList(),
                 config);
         List<DatasetVideo> all = new ArrayList<>();
         byDigest.forEach((digest, sources) -> {
@@ -110,8 +122,31 @@ final class DatasetVideos {
         videos = List.copyOf(all);
     }
 
-    /** The videos for validation: those whose hash with the seed is smallest; one at least of two or more. */
-    private static Collection<String> validation(Collection<String> digests, AssemblyConfig config) {
+    /** The digests of the videos for validation. A dataset that has both sides keeps them; the other videos are drawn. */
+    private static Collection<String> validation(List<IndexedVideo> videos, AssemblyConfig config) {
+        Set<String> given = digests(videos, "val");
+        Set<String> free = digests(videos, null);
+        Set<String> train = digests(videos, "train");
+        if (given.isEmpty() || train.isEmpty() || config.valShare() == 0) {
+            free.addAll(given);
+            free.addAll(train);
+            return drawn(free, config);
+        }
+        free.removeAll(given);
+        free.removeAll(train);
+        given.addAll(drawn(free, config));
+        return given;
+    }
+
+    private static Set<String> digests(List<IndexedVideo> videos, @Nullable String split) {
+        return videos.stream()
+                .filter(video -> Objects.equals(video.split(), split))
+                .map(IndexedVideo::digest)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Those whose hash with the seed is smallest; one at least of two or more. */
+    private static Collection<String> drawn(Collection<String> digests, AssemblyConfig config) {
         TreeMap<String, String> ranked = new TreeMap<>();
         for (String digest : digests) {
             ranked.put(Sha256.of(config.seed() + " " + digest), digest);

@@ -6,12 +6,10 @@ import io.flowcut.activities.dataset.LabelFiles;
 import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactSink;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.storage.StoredJson;
-import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.config.AssemblyConfig;
@@ -31,8 +29,6 @@ final class SegmentSelector {
     private static final String STEP = "select";
     /** To be raised when the selection changes for the same segments. */
     private static final int VERSION = 1;
-
-    private static final byte[] END_OF_LINE = {'\n'};
 
     /**
      * A segment that passed the filters.
@@ -73,12 +69,11 @@ final class SegmentSelector {
         Map<String, LabelRun.SourceVideo> sources = new HashMap<>();
         run.videos().forEach(source -> sources.put(source.videoId(), source));
         SegmentFilter filter = new SegmentFilter(request.config());
-        List<IndexedVideo> index = new ArrayList<>();
-        long written = 0;
+
         int read = 0;
         try (SegmentFile file =
                         new SegmentFile(files, request.labels(), run.digests().segments());
-                ArtifactSink sink = store.create("application/x-ndjson")) {
+                SelectionWriter writer = new SelectionWriter(store)) {
             Optional<SegmentFile.Entry> next = file.next();
             while (next.isPresent()) {
                 String videoId = next.get().videoId();
@@ -88,42 +83,30 @@ final class SegmentSelector {
                             request.labels(), "segments.json: video " + videoId + " is not among those of run.json");
                 }
                 Coverage coverage = source.coverage();
-                long offset = written;
-                int kept = 0;
+
                 filter.nextVideo(coverage.frames(), source.stride());
                 for (; next.isPresent() && next.get().videoId().equals(videoId); next = file.next()) {
                     Optional<Segment> segment = filter.process(next.get().segment());
                     if (segment.isPresent()) {
-                        byte[] line = Json.bytes(new SelectedSegment(next.get().files(), segment.get()));
-                        sink.write(line);
-                        sink.write(END_OF_LINE);
-                        written += line.length + 1L;
-                        kept++;
+                        writer.add(new SelectedSegment(next.get().files(), segment.get()));
                     }
                     progress.finished(++read);
                 }
 
-                if (kept > 0) {
-                    index.add(new IndexedVideo(
-                            videoId,
-                            source.uri(),
-                            source.digest(),
-                            source.frames(),
-                            source.width(),
-                            source.height(),
-                            run.labelledBy(),
-                            offset,
-                            kept,
-                            coverage.ignored()));
-                }
+                writer.endVideo((offset, kept) -> new IndexedVideo(
+                        videoId,
+                        source.uri(),
+                        source.digest(),
+                        source.frames(),
+                        source.width(),
+                        source.height(),
+                        run.labelledBy(),
+                        offset,
+                        kept,
+                        coverage.ignored(),
+                        null));
             }
-            return new SegmentSelection(
-                    request.labels(),
-                    sink.commit(),
-                    writeIndex(index),
-                    filter.dropped(),
-                    warnings(request, run),
-                    file.classes());
+            return writer.commit(request.labels(), filter.dropped(), warnings(request, run), file.classes());
         }
     }
 
@@ -140,15 +123,5 @@ final class SegmentSelector {
                     + request.config().minIou() + " finds no pairs below that");
         }
         return warnings;
-    }
-
-    private ArtifactRef writeIndex(List<IndexedVideo> index) {
-        try (ArtifactSink sink = store.create("application/x-ndjson")) {
-            for (IndexedVideo video : index) {
-                sink.write(Json.bytes(video));
-                sink.write(END_OF_LINE);
-            }
-            return sink.commit();
-        }
     }
 }

@@ -179,6 +179,10 @@ final class TrainingDataset {
                     line.put("width", video.video().width());
                     line.put("height", video.video().height());
                     Optional.ofNullable(video.video().ignored()).ifPresent(pixels -> line.put("ignored", pixels));
+                    if (video.sources().stream()
+                            .allMatch(source -> source.video().annotated())) {
+                        line.put("annotated", true);
+                    }
                     out.write(Json.line(line));
                 }
             }

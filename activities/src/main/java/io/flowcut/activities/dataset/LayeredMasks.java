@@ -5,9 +5,11 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.MasksByFrame;
 import io.flowcut.activities.matching.MasksByFrame.Seen;
 import io.flowcut.activities.matching.TrackMask;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,22 @@ public final class LayeredMasks {
         this.height = height;
         frames = new MasksByFrame<>(layers, Layer::masks);
         labels = new byte[Math.multiplyExact(width, height)];
+    }
+
+    /** What is seen of each of any number of masks of a frame, by the same rule; of equal ones the earlier is in front. */
+    public static List<Rle> visible(List<Rle> masks) {
+        List<Rle> visible = new ArrayList<>(masks);
+        List<Integer> frontToBack = IntStream.range(0, masks.size())
+                .boxed()
+                .sorted(Comparator.comparingLong(i -> masks.get(i).area()))
+                .toList();
+        Rle covered = null;
+        for (int i : frontToBack) {
+            Rle mask = masks.get(i);
+            visible.set(i, covered == null ? mask : mask.without(covered));
+            covered = covered == null ? mask : Rle.merge(List.of(covered, mask), false);
+        }
+        return visible;
     }
 
     /** The labels of a frame; their array is used again by the next call. */

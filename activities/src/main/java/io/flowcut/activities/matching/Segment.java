@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A few frames of a video with the objects that are seen in all of them: one training sample.
  *
- * @param frames indices of the frames, ascending, at least two
+ * @param frames indices of the frames, ascending, at least two; a still image is the same frame twice
  * @param objects at least one
  */
 public record Segment(List<Integer> frames, List<SegmentObject> objects) {

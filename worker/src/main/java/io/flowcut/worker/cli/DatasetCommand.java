@@ -24,11 +24,13 @@ final class DatasetCommand extends BaseCommand {
     @Command(
             name = "assemble",
             description = {
-                "Assemble a training dataset from the pseudo-labels of one or more runs.",
+                "Assemble a training dataset from the pseudo-labels of runs, and from annotated datasets.",
                 "",
                 "Takes the segments of every output whose frames lie at most 4 apart and whose masks"
                         + " match with an IoU above 0.5, and keeps those that pass the filters on quality and size. A video that several outputs hold counts once; every video lies on one side of the"
                         + " split.",
+                "",
+                "The masks of annotated datasets pass no filter and weigh like corrected tracks. Classes are joined by name.",
                 "",
                 "Writes train.json, val.json (YouTube-VIS), videos.jsonl, statistics.json, dataset.json and README.md,"
                         + " the dataset's card. The same labels and settings give the same digest."
@@ -39,7 +41,11 @@ final class DatasetCommand extends BaseCommand {
                 "  flowcut dataset assemble out/monday out/tuesday --out out/dataset --set assembly.minScore=0.5"
             })
     static final class Assemble extends BaseCommand {
-        @Parameters(arity = "1..*", paramLabel = "LABELS", description = "Output folders of flowcut label.")
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "LABELS",
+                description =
+                        "Output folders of flowcut label, and YOLO, COCO or YouTube-VIS datasets with masks: a folder, its data.yaml or a JSON file.")
         private List<String> labels;
 
         @Option(

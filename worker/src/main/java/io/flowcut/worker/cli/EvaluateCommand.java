@@ -20,7 +20,12 @@ import picocli.CommandLine.Option;
             "",
             "The metrics of labels in an output folder are also logged to the MLflow run that made them."
         },
-        subcommands = {EvaluateDavisCommand.class, EvaluateYtvisCommand.class, EvaluateCommand.Tracks.class})
+        subcommands = {
+            EvaluateDavisCommand.class,
+            EvaluateYtvisCommand.class,
+            EvaluateMotCommand.class,
+            EvaluateCommand.Tracks.class
+        })
 final class EvaluateCommand extends BaseCommand {
     /** Prints J of every object, and the mean. */
     static void printObjects(Terminal terminal, TrackEvaluation.Result found) {

@@ -32,8 +32,11 @@ import picocli.CommandLine.Parameters;
             "Write labels for another tool: the output of flowcut label, YouTube-VIS, DAVIS, or folders of palette PNGs.",
             "",
             "cvat: CVAT for video 1.1, a zip for each video; polygons run at most " + Outline.TOLERANCE
-                    + " pixel from the masks. yolo: a folder to train YOLO's segmentation on. labelstudio: a folder of tasks for"
+                    + " pixel from the masks. yolo: a folder to train YOLO's segmentation on. yolo-boxes: the same for detection."
+                    + " labelstudio: a folder of tasks for"
                     + " its video and image templates. mp4: the video with coloured masks, track numbers and classes.",
+            "",
+            "mot: MOTChallenge text with boxes, a file for each video. mots: MOTS text with masks that do not overlap.",
             "",
             "coco: COCO JSON with an image for each frame, video_id, frame_id and instance_id; with the frames where --out"
                     + " does not end in .json. ytvis: YouTube-VIS JSON. davis: palette PNGs, VIDEO/FRAME.png. rle: a line of"
@@ -63,7 +66,7 @@ final class ExportCommand extends BaseCommand {
             required = true,
             paramLabel = "PATH",
             description =
-                    "The file to write; a folder for formats of many files, and for several videos in cvat and mp4.")
+                    "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots and mp4.")
     private Path target;
 
     @Option(names = "--set", paramLabel = "NAME", description = "Part of a dataset that has several, such as train.")
@@ -109,7 +112,7 @@ final class ExportCommand extends BaseCommand {
             terminal().printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());
         }
         export.notes().forEach(this::note);
-        if (format == ExportFormat.yolo
+        if ((format == ExportFormat.yolo || format == ExportFormat.yolo_boxes)
                 && run.filter(one -> !one.labelledBy().startsWith(PipelineConfig.DETECTOR))
                         .isPresent()) {
             note(ClassOptions.NOT_EVERY_INSTANCE);

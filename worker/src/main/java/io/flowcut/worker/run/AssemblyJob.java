@@ -47,8 +47,9 @@ public record AssemblyJob(List<String> labels, String name) implements Job.Kind<
             return labels;
         }
         Path folder = Path.of(labels).toAbsolutePath().normalize();
-        if (!Files.isDirectory(folder)) {
-            throw FlowCutException.badInput(labels, "no such folder; expected the output folder of flowcut label");
+        if (!Files.exists(folder)) {
+            throw FlowCutException.badInput(
+                    labels, "no such folder; expected the output folder of flowcut label, or a dataset");
         }
         return folder.toUri().toString();
     }

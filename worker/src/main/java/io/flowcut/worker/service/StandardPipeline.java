@@ -204,7 +204,7 @@ public class StandardPipeline implements Pipeline {
                 new VideoActivitiesImpl(new VideoProber(storage), host, networks),
                 new ClassActivitiesImpl(store, videos, encoders),
                 new DatasetActivitiesImpl(store, FrameNames.fromSource(videos), storage.files()),
-                new AssemblyActivitiesImpl(store, LabelFiles.of(storage.files()), storage.files()));
+                new AssemblyActivitiesImpl(storage));
     }
 
     private List<Object> trainingActivities(Storage storage, TrainingBackend backend) {

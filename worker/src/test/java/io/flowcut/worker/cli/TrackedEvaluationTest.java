@@ -57,7 +57,7 @@ class TrackedEvaluationTest extends CommandTest {
     }
 
     @Test
-    void everyEvaluationGoesToTheLastRunThatMadeTheseLabels() {
+    void everyEvaluationGoesToTheLastRunThatMadeTheseLabels() throws IOException {
         succeed("evaluate", "davis", "--gt", path("gt"), "--pred", path("out/masks"));
         succeed("evaluate", "davis", "--year", "2016", "--gt", path("gt"), "--pred", path("out/masks"));
         succeed("evaluate", "tracks", "--gt", path("gt"), "--pred", path("out/masks"));
@@ -68,9 +68,15 @@ class TrackedEvaluationTest extends CommandTest {
                         .renameTo(folder.resolve("out/annotations.json").toFile()))
                 .isTrue();
         succeed("evaluate", "ytvis", "--gt", path("out/annotations.json"), "--pred", path("out/annotations.json"));
+        Files.writeString(folder.resolve("a.txt"), "1,1,1,1,2,1,1,1,1\n");
+        succeed("evaluate", "mot", "--gt", path("gt"), "--pred", path("out/masks"));
+        succeed("evaluate", "mot", "--gt", path("a.txt"), "--pred", path("out"));
+
         assertThat(points())
                 .extracting(MetricPoint::key, MetricPoint::value)
                 .contains(
+                        tuple("mots/IDF1", 1.0),
+                        tuple("mot/MOTA", 1.0),
                         tuple("davis/J-Mean", 0.5),
                         tuple("davis2016/first/J-Mean", 0.5),
                         tuple("tracks/meanJ", 0.5),

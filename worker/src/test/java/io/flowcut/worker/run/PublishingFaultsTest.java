@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
 import io.flowcut.activities.dataset.FrameNames;
-import io.flowcut.activities.dataset.LabelFiles;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.correction.CvatImport;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
@@ -293,9 +292,8 @@ class PublishingFaultsTest {
     }
 
     private Runnable assemble() {
-        AssemblyActivities assembly = open(new Activities(new AssemblyActivitiesImpl(
-                        storage.artifacts(), LabelFiles.of(storage.files()), storage.files())))
-                .stub(AssemblyActivities.class);
+        AssemblyActivities assembly =
+                open(new Activities(new AssemblyActivitiesImpl(storage))).stub(AssemblyActivities.class);
         Consumer<Location> assemble = labels -> assembly.writeDataset(new WriteRequest(
                 "set",
                 List.of(assembly.selectSegments(new SelectRequest(labels.uri(), CONFIG.assembly()))),

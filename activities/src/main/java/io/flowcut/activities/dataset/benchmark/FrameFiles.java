@@ -36,6 +36,11 @@ public final class FrameFiles {
 
     private FrameFiles() {}
 
+    /** Whether a file's ending is that of an image. */
+    public static boolean isPicture(String name) {
+        return name.matches("(?i).+\\.(jpe?g|png|bmp|tiff?|webp)");
+    }
+
     /**
      * The PNG files of a folder by their names without ending, in natural order.
      *

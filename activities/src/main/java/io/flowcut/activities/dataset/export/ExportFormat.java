@@ -6,6 +6,9 @@ import java.util.function.ToLongFunction;
 public enum ExportFormat {
     cvat(Unit.TRACKS, CvatExport::write),
     yolo(Unit.FRAMES, YoloExport::write),
+    yolo_boxes(Unit.FRAMES, YoloExport::writeBoxes),
+    mot(Unit.FRAMES, MotExport::writeBoxes),
+    mots(Unit.FRAMES, MotExport::writeMasks),
     coco(Unit.FRAMES, CocoExport::write),
     labelstudio(Unit.FRAMES, LabelStudioExport::write),
     mp4(Unit.FRAMES, VideoExport::write),
@@ -44,5 +47,10 @@ public enum ExportFormat {
             export.noteFramesLeftOut();
         }
         return objects;
+    }
+
+    @Override
+    public String toString() {
+        return name().replace('_', '-');
     }
 }

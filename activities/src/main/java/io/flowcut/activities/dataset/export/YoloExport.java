@@ -8,6 +8,8 @@ import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.dataset.export.SeenObjects.SeenObject;
 import io.flowcut.activities.dataset.vis.VisFile;
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,30 +20,45 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A segmentation dataset as Ultralytics trains on it: data.yaml, {@code images/train/VIDEO_FRAME.jpg} and a line of text for each
- * object in {@code labels/train/VIDEO_FRAME.txt}: its class and one polygon in parts of width and height. All frames of a video are on
+ * A dataset as Ultralytics trains on it: data.yaml, {@code images/train/VIDEO_FRAME.jpg} and a line of text for each
+ * object in {@code labels/train/VIDEO_FRAME.txt}: its class and a polygon or a box, in parts of width and height. All frames of a video are on
  * one side of the split, and so are all copies of it; a single video is on both.
  */
 final class YoloExport {
     private static final double VAL_SHARE = 0.2;
 
     private final LabelledDataset dataset;
-    private final PolygonLoss loss;
+    private final Function<Rle, double[]> shape;
     private final DatasetPictures pictures;
     private final OutputFolder output;
 
-    private YoloExport(Export export, DatasetPictures pictures, OutputFolder output) {
+    private YoloExport(Export export, Function<Rle, double[]> shape, DatasetPictures pictures, OutputFolder output) {
         dataset = export.dataset();
-        loss = export.loss();
+        this.shape = shape;
         this.pictures = pictures;
         this.output = output;
     }
 
     static long write(Export export) {
-        return export.toImageFolder((pictures, folder) -> new YoloExport(export, pictures, folder).writeAll());
+        return write(export, export.loss()::polygon);
+    }
+
+    /** @param shape gives the numbers of a mask in pixels, x and y in turn */
+    private static long write(Export export, Function<Rle, double[]> shape) {
+        return export.toImageFolder((pictures, folder) -> new YoloExport(export, shape, pictures, folder).writeAll());
+    }
+
+    static long writeBoxes(Export export) {
+        return write(export, mask -> {
+            Box box = mask.box();
+            return new double[] {
+                box.left() + box.width() / 2.0, box.top() + box.height() / 2.0, box.width(), box.height()
+            };
+        });
     }
 
     private long writeAll() {
@@ -112,9 +129,9 @@ final class YoloExport {
                 StringBuilder lines = new StringBuilder();
                 for (SeenObject object : seen.in(frame)) {
                     lines.append(classes.indexOf(object.track().category()));
-                    double[] polygon = loss.polygon(object.mask());
-                    for (int i = 0; i < polygon.length; i++) {
-                        double share = polygon[i] / (i % 2 == 0 ? video.width() : video.height());
+                    double[] numbers = shape.apply(object.mask());
+                    for (int i = 0; i < numbers.length; i++) {
+                        double share = numbers[i] / (i % 2 == 0 ? video.width() : video.height());
                         lines.append(String.format(Locale.ROOT, " %.6f", share));
                     }
                     lines.append('\n');

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -16,6 +17,7 @@ public final class CocoLabels implements LabelReader {
     private static final int MAX_SIDE = 1 << 15;
     private static final List<String> IDENTITIES = List.of("/attributes/track_id", "/track_id", "/instance_id");
 
+    private final Path path;
     private final JsonFile file;
 
     /** By their ids, which some tools write as text. */
@@ -24,6 +26,7 @@ public final class CocoLabels implements LabelReader {
     private final Map<String, String> categories = new LinkedHashMap<>();
 
     public CocoLabels(Path path) {
+        this.path = path;
         file = new JsonFile(path);
         file.scan((element, section, index, offset) -> {
             if (section.equals("images")) {
@@ -47,6 +50,11 @@ public final class CocoLabels implements LabelReader {
     @Override
     public String format() {
         return "COCO JSON";
+    }
+
+    @Override
+    public Optional<Path> json() {
+        return Optional.of(path);
     }
 
     @Override

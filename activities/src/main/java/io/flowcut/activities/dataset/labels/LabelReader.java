@@ -1,6 +1,8 @@
 package io.flowcut.activities.dataset.labels;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
@@ -11,6 +13,11 @@ import java.util.function.Consumer;
 public interface LabelReader {
     /** What people call the format. */
     String format();
+
+    /** The one file of COCO or YouTube-VIS, beside which their images lie. */
+    default Optional<Path> json() {
+        return Optional.empty();
+    }
 
     /** The classes that the labels list, in their order; empty where they have no list. */
     default List<String> classes() {

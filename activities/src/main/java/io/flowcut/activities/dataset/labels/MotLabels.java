@@ -37,7 +37,7 @@ public final class MotLabels implements LabelReader {
             "crowd");
 
     private static final List<String> MOTS_CLASSES = List.of("car", "pedestrian");
-    private static final int MOTS_IGNORED = 10000;
+    private static final int MOTS_IGNORED = 10;
 
     /** Normalised boxes may reach a little beyond the edge. */
     private static final double NORMALISED = 2;
@@ -157,7 +157,7 @@ public final class MotLabels implements LabelReader {
                 new Label.Image(name, row.whole(0), width, height),
                 (long) row.whole(1),
                 name(row.whole(2), MOTS_CLASSES),
-                new Shape(row.whole(1) == MOTS_IGNORED ? Shape.Kind.IGNORED : Shape.Kind.MASK, List.of(), mask));
+                new Shape(row.whole(2) == MOTS_IGNORED ? Shape.Kind.IGNORED : Shape.Kind.MASK, List.of(), mask));
     }
 
     private @Nullable String name(int category, List<String> usual) {

@@ -21,6 +21,7 @@ record NumberRow(Path file, int line, List<String> cells) {
     private static final Pattern SPACE_BETWEEN_NUMBERS = Pattern.compile("\\d\\h+[-\\d]");
     private static final Pattern COMMAS = Pattern.compile("\\h*,\\h*");
     private static final Pattern SPACES = Pattern.compile("\\h+");
+    private static final Pattern MOTS_ROW = Pattern.compile("(\\d+ +){5}[0-o]+");
     private static final Pattern QUOTED_CELL = Pattern.compile("\"(\\d*),(\\d+)\"");
     private static final Pattern NOISE = Pattern.compile("[\"\\x{feff}\\x1a]");
 
@@ -63,6 +64,10 @@ record NumberRow(Path file, int line, List<String> cells) {
         String text = NOISE.matcher(QUOTED_CELL.matcher(line).replaceAll("$1.$2"))
                 .replaceAll("")
                 .strip();
+        // Run lengths may hold semicolons.
+        if (MOTS_ROW.matcher(text).matches()) {
+            return List.of(SPACES.split(text));
+        }
         Pattern separator = NOT_COMMAS.matcher(text).find()
                 ? NOT_COMMAS
                 : SPACE_BETWEEN_NUMBERS.matcher(text).find() ? SPACES : COMMAS;

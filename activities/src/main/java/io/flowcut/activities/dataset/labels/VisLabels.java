@@ -2,6 +2,7 @@ package io.flowcut.activities.dataset.labels;
 
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.mask.Rle;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,10 +12,15 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** YouTube-VIS JSON, which FlowCut's own annotations.json is too. */
-record VisLabels(VisFile file) implements LabelReader {
+public record VisLabels(VisFile file) implements LabelReader {
     @Override
     public String format() {
         return "YouTube-VIS JSON";
+    }
+
+    @Override
+    public Optional<Path> json() {
+        return Optional.of(Path.of(file.toString()));
     }
 
     @Override

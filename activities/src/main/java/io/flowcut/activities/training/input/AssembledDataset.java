@@ -167,9 +167,10 @@ public final class AssembledDataset implements AutoCloseable {
     /**
      * A video of an assembled dataset: a line of its {@code videos.jsonl}.
      *
-     * @param uri where its frames lie now: a folder or a video file, on a disk or in S3
+     * @param uri where its frames lie now: a folder, a video file or an image, on a disk or in S3
      * @param split {@code train} or {@code val}
      * @param ignored the pixels that were not looked at, and are no background; null where there are none
+     * @param annotated whether all its labels come from an annotated dataset
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record DatasetVideo(
@@ -182,9 +183,10 @@ public final class AssembledDataset implements AutoCloseable {
             @JsonProperty(value = "length", required = true) int frames,
             @JsonProperty(required = true) int width,
             @JsonProperty(required = true) int height,
-            @Nullable Rle ignored) {
+            @Nullable Rle ignored,
+            boolean annotated) {
         private DatasetVideo at(String place) {
-            return new DatasetVideo(name, place, split, digest, frames, width, height, ignored);
+            return new DatasetVideo(name, place, split, digest, frames, width, height, ignored, annotated);
         }
     }
 }

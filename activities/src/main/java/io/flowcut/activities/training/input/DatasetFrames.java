@@ -145,8 +145,7 @@ public final class DatasetFrames implements AutoCloseable {
     }
 
     private RgbImage decode(DatasetVideo video, int frame) {
-        FrameSource source =
-                Objects.requireNonNullElseGet(open.getIfPresent(video.name()), () -> videos.open(videos.info(video)));
+        FrameSource source = Objects.requireNonNullElseGet(open.getIfPresent(video.name()), () -> videos.frames(video));
         try {
             return source.read(frame);
         } finally {

@@ -1,9 +1,12 @@
 package io.flowcut.activities.training.input;
 
+import io.flowcut.activities.dataset.benchmark.FrameFiles;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.video.EarlierReading;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.StillImage;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.error.FlowCutException;
@@ -32,8 +35,27 @@ public final class LabelledVideos {
     public VideoInfo info(DatasetVideo video) {
         VideoInfo info = prober.probe(new VideoSource(video.name(), video.uri(), Optional.empty()));
         return EarlierReading.of(info, video.digest(), video.width(), video.height(), storage.artifacts())
-                .orElseThrow(() -> FlowCutException.badInput(
-                        video.uri(), "the video is not the one that was labelled: its content changed since"));
+                .orElseThrow(() -> changed(video));
+    }
+
+    private static FlowCutException changed(DatasetVideo video) {
+        return FlowCutException.badInput(
+                video.uri(), "the video is not the one that was labelled: its content changed since");
+    }
+
+    /** The frames of a video, or the single image of an annotated dataset; to be closed. */
+    public FrameSource frames(DatasetVideo video) {
+        Location place = Location.of(video.uri());
+        if (video.frames() > 1
+                || !FrameFiles.isPicture(place.name())
+                || storage.files().stat(place).filter(entry -> !entry.folder()).isEmpty()) {
+            return open(info(video));
+        }
+        StillImage image = new StillImage(storage, place);
+        if (!image.digest().equals(video.digest())) {
+            throw changed(video);
+        }
+        return image;
     }
 
     /** The frames of a video; to be closed. */

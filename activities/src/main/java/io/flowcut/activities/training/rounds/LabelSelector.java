@@ -114,6 +114,9 @@ public final class LabelSelector {
         if (known.isPresent()) {
             return known.get();
         }
+        if (video.annotated()) {
+            return unchanged(train, segments);
+        }
         TrackAgreement labels = new TrackAgreement();
         TrueTracks sure = new TrueTracks();
         for (int index : segments) {
@@ -148,6 +151,20 @@ public final class LabelSelector {
             Selection selection = new Selection(writer.commit(), count, kept.size(), unsure, disagreeing);
             StoredJson.keep(store, key, selection);
             return selection;
+        }
+    }
+
+    /** An annotated dataset has all its objects, so a model can only add mistakes. */
+    private Selection unchanged(DatasetSide train, List<Integer> segments) {
+        TrueTracks tracks = new TrueTracks();
+        try (JsonLines writer = new JsonLines(store)) {
+            for (int index : segments) {
+                Segment segment = train.segment(index).segment();
+                tracks.add(segment);
+                writer.write(segment);
+            }
+            return new Selection(
+                    writer.commit(), segments.size(), tracks.tracks().size(), 0, 0);
         }
     }
 

@@ -88,7 +88,7 @@ public final class ValidationSamples {
     }
 
     private RgbImage read(DatasetVideo video, int frame) {
-        try (FrameSource source = videos.open(videos.info(video))) {
+        try (FrameSource source = videos.frames(video)) {
             return source.read(frame);
         }
     }

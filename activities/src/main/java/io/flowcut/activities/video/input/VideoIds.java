@@ -175,7 +175,7 @@ public final class VideoIds {
     }
 
     /** Accents are dropped, and other characters become underscores. */
-    private static String safe(String name) {
+    public static String safe(String name) {
         String plain =
                 MARKS.matcher(Normalizer.normalize(name, Normalizer.Form.NFKD)).replaceAll("");
         String safe = LEADING.matcher(FORBIDDEN.matcher(plain).replaceAll("_")).replaceFirst("");

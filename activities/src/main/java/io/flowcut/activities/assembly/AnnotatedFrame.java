@@ -1,0 +1,82 @@
+package io.flowcut.activities.assembly;
+
+import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
+import io.flowcut.activities.dataset.labels.Label;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An image or a frame of an annotated dataset, with its labels as pixels.
+ *
+ * @param index its place in its video
+ * @param objects each with one mask and the score 1, by their identities
+ * @param ignored crowds and objects without a mask, which are no background; null where there are none
+ */
+record AnnotatedFrame(
+        int index,
+        String file,
+        SortedMap<Long, Segment.SegmentObject> objects,
+        @Nullable Rle ignored) {
+    /** By how much rounding may change the aspect ratio of a resized copy. */
+    private static final double ASPECT_ERROR = 0.02;
+
+    /**
+     * @param tracked whether identities count; without, each label is an object
+     * @throws FlowCutException of type BadInput when the labels are those of an image of another shape
+     */
+    static AnnotatedFrame of(int index, Location file, FrameSize size, List<Label> labels, boolean tracked) {
+        SortedMap<Long, Segment.SegmentObject> objects = new TreeMap<>();
+        Set<Rle> seen = new HashSet<>();
+        List<Rle> ignored = new ArrayList<>();
+        for (Label label : labels) {
+            Label.Image image = label.image();
+            double across = (double) size.width() / image.width();
+            double down = (double) size.height() / image.height();
+            if (!image.normalised() && Math.abs(across / down - 1) > ASPECT_ERROR) {
+                throw FlowCutException.badInput(
+                        file.toString(),
+                        size + " pixels, but its labels are for " + image.width() + "x" + image.height());
+            }
+            Rle mask = label.shape().scaled(across, down).pixels(size.width(), size.height());
+            if (!label.shape().givesMask()) {
+                ignored.add(mask);
+            } else if (mask.area() > 0 && seen.add(mask)) {
+                Long identity = label.identity();
+                objects.put(
+                        tracked && identity != null ? identity : -1L - objects.size(),
+                        new Segment.SegmentObject(1, List.of(mask), label.category()));
+            }
+        }
+        return new AnnotatedFrame(index, file.name(), objects, ignored.isEmpty() ? null : Rle.merge(ignored, false));
+    }
+
+    /** Whether both frames show the same objects, so that their segment lacks none. */
+    boolean pairsWith(AnnotatedFrame other) {
+        return ignored == null && other.ignored == null && objects.keySet().equals(other.objects.keySet());
+    }
+
+    /** The segment with a later frame, or with itself. */
+    SelectedSegment with(AnnotatedFrame later) {
+        List<Segment.SegmentObject> both = new ArrayList<>();
+        objects.forEach((identity, object) -> both.add(new Segment.SegmentObject(
+                1,
+                List.of(
+                        object.masks().get(0),
+                        Objects.requireNonNull(later.objects.get(identity))
+                                .masks()
+                                .get(0)),
+                object.category())));
+        return new SelectedSegment(List.of(file, later.file), new Segment(List.of(index, later.index), both));
+    }
+}

@@ -1,0 +1,61 @@
+package io.flowcut.activities.assembly;
+
+import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
+import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
+import io.flowcut.activities.storage.ArtifactSink;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
+import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes the segments of one selection to the store, video by video, and an index of where each video's segments stand. */
+final class SelectionWriter implements AutoCloseable {
+    private static final String TYPE = "application/x-ndjson";
+
+    private final ArtifactStore store;
+    private final ArtifactSink sink;
+    private final List<IndexedVideo> index = new ArrayList<>();
+    private long written;
+    private long offset;
+    private int segments;
+
+    /** A video, given the place of its segments. */
+    interface Placed {
+        IndexedVideo at(long offset, int segments);
+    }
+
+    SelectionWriter(ArtifactStore store) {
+        this.store = store;
+        sink = store.create(TYPE);
+    }
+
+    void add(SelectedSegment segment) {
+        byte[] line = Json.line(segment);
+        sink.write(line);
+        written += line.length;
+        segments++;
+    }
+
+    /** Ends the video of the segments since the last call. One without segments is left out. */
+    void endVideo(Placed video) {
+        if (segments > 0) {
+            index.add(video.at(offset, segments));
+        }
+        offset = written;
+        segments = 0;
+    }
+
+    SegmentSelection commit(String labels, Dropped dropped, List<String> warnings, List<String> classes) {
+        try (ArtifactSink videos = store.create(TYPE)) {
+            index.forEach(video -> videos.write(Json.line(video)));
+            return new SegmentSelection(labels, sink.commit(), videos.commit(), dropped, warnings, classes);
+        }
+    }
+
+    @Override
+    public void close() {
+        sink.close();
+    }
+}

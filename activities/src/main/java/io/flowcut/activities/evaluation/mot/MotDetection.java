@@ -1,0 +1,43 @@
+package io.flowcut.activities.evaluation.mot;
+
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.Rle;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An object in one frame, of the ground truth or of a prediction.
+ *
+ * @param category the name of its class; null where there is none
+ * @param ignored whether it is marked as not to be scored: a box with the confidence 0, or an ignore region
+ */
+record MotDetection(
+        long id,
+        @Nullable String category,
+        boolean ignored,
+        double left,
+        double top,
+        double width,
+        double height,
+        @Nullable Rle mask) {
+    static MotDetection of(long id, @Nullable String category, boolean ignored, Rle mask) {
+        Box box = mask.box();
+        return new MotDetection(id, category, ignored, box.left(), box.top(), box.width(), box.height(), mask);
+    }
+
+    Rle pixels() {
+        return Objects.requireNonNull(mask);
+    }
+
+    double boxIou(MotDetection other) {
+        double across = Math.min(left + width, other.left + other.width) - Math.max(left, other.left);
+        double down = Math.min(top + height, other.top + other.height) - Math.max(top, other.top);
+        return across <= 0 || down <= 0
+                ? 0
+                : across * down / (width * height + other.width * other.height - across * down);
+    }
+
+    double maskIou(MotDetection other) {
+        return boxIou(other) == 0 ? 0 : pixels().iou(other.pixels());
+    }
+}

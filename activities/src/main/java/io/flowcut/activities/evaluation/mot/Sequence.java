@@ -1,0 +1,181 @@
+package io.flowcut.activities.evaluation.mot;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import io.flowcut.activities.dataset.LayeredMasks;
+import io.flowcut.activities.dataset.benchmark.LabelledDataset;
+import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.dataset.benchmark.MaskFolder;
+import io.flowcut.activities.dataset.labels.Label;
+import io.flowcut.activities.dataset.labels.MotLabels;
+import io.flowcut.activities.dataset.labels.Shape;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.MasksByFrame;
+import io.flowcut.activities.storage.ComputedList;
+import io.flowcut.activities.storage.Location;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ground truth or the predictions of one video.
+ *
+ * @param frames the numbers of the frames that it tells of, ascending; the first frame of a video is 1, unless a text file has a 0
+ * @param detections those of a frame, by its number; none for an unknown one
+ * @param names the names of the frames from the first on, without endings; empty for a text file
+ * @param size null where nothing tells it
+ * @param text whether it is a text file, whose frames without objects have no line
+ */
+record Sequence(
+        Path source,
+        int[] frames,
+        IntFunction<List<MotDetection>> detections,
+        List<String> names,
+        @Nullable FrameSize size,
+        boolean masks,
+        boolean text) {
+    /** @param classes the names of class numbers; empty for those of the benchmarks */
+    static Sequence ofText(Path file, List<String> classes) {
+        SortedMap<Integer, List<MotDetection>> frames = new TreeMap<>();
+        Set<FrameSize> sizes = new HashSet<>();
+        Set<Boolean> masks = new HashSet<>();
+        new MotLabels(Map.of(file.toString(), file), classes).read(label -> {
+            Label.Image image = label.image();
+            Long id = label.identity();
+            if (id == null || image.normalised()) {
+                throw badInput(
+                        file.toString(),
+                        id == null
+                                ? "frame " + image.frame() + " has a box without an identity; expected tracks"
+                                : "the coordinates are normalised; expected pixels");
+            }
+            boolean ignored = label.shape().kind() == Shape.Kind.IGNORED;
+            Rle mask = label.shape().mask();
+            double[] box = label.shape().bounds();
+            List<MotDetection> inFrame = frames.computeIfAbsent(image.frame(), frame -> new ArrayList<>());
+            if (!ignored
+                    && inFrame.stream()
+                            .anyMatch(other -> !other.ignored()
+                                    && other.id() == id
+                                    && (mask == null || Objects.equals(other.category(), label.category())))) {
+                throw badInput(file.toString(), "frame " + image.frame() + " has the identity " + id + " twice");
+            }
+            inFrame.add(
+                    mask == null
+                            ? new MotDetection(
+                                    id,
+                                    label.category(),
+                                    ignored,
+                                    box[0],
+                                    box[1],
+                                    box[2] - box[0],
+                                    box[3] - box[1],
+                                    null)
+                            : MotDetection.of(id, label.category(), ignored, mask));
+            masks.add(mask != null);
+            if (image.width() > 0) {
+                sizes.add(new FrameSize(image.width(), image.height()));
+            }
+        });
+        if (masks.size() > 1 || sizes.size() > 1) {
+            throw badInput(
+                    file.toString(), masks.size() > 1 ? "has both boxes and masks" : "has masks of several sizes");
+        }
+        if (frames.isEmpty() && file.toFile().length() > 4) {
+            throw badInput(file.toString(), "neither MOTChallenge nor MOTS text");
+        }
+        return new Sequence(
+                file,
+                frames.keySet().stream().mapToInt(Integer::intValue).toArray(),
+                frame -> frames.getOrDefault(frame, List.of()),
+                List.of(),
+                sizes.stream().findFirst().orElse(null),
+                masks.contains(true),
+                true);
+    }
+
+    /** PNG masks, whose void pixels are an ignore region. */
+    static Sequence ofMasks(Path folder) {
+        MaskFolder masks = new MaskFolder(folder);
+        List<Path> files = List.copyOf(masks.files().values());
+        LabelMap first = masks.read(files.get(0));
+        FrameSize size = new FrameSize(first.width(), first.height());
+        IntFunction<List<MotDetection>> detections = frame -> {
+            LabelMap map = masks.read(files.get(frame - 1));
+            if (map.width() != size.width() || map.height() != size.height()) {
+                throw badInput(
+                        files.get(frame - 1).toString(), map.width() + "x" + map.height() + " among frames of " + size);
+            }
+            List<MotDetection> found = new ArrayList<>();
+            map.objects().forEach((id, mask) -> found.add(MotDetection.of(id, null, false, mask)));
+            BinaryMask ignored = BinaryMask.where(
+                    map.width(),
+                    map.height(),
+                    new Box(0, 0, map.width(), map.height()),
+                    i -> (map.labels()[i] & 0xff) == LabelMap.VOID);
+            found.add(MotDetection.of(LabelMap.VOID, null, true, Rle.encode(ignored)));
+            return found;
+        };
+        return new Sequence(
+                folder,
+                IntStream.rangeClosed(1, files.size()).toArray(),
+                detections,
+                List.copyOf(masks.files().keySet()),
+                size,
+                true,
+                false);
+    }
+
+    /** @param layered whether masks hide each other as in the PNG and MOTS files of the same labels */
+    static Sequence ofTracks(Path source, LabelledDataset dataset, LabelledVideo video, boolean layered) {
+        Map<Integer, String> classes = dataset.categoryNames();
+        List<LabelledTrack> tracks = dataset.tracks(video);
+        tracks.sort(Comparator.comparingLong(LabelledTrack::id));
+        MasksByFrame<LabelledTrack> masks = new MasksByFrame<>(tracks, LabelledTrack::masks);
+        IntFunction<List<MotDetection>> detections = frame -> {
+            List<MasksByFrame.Seen<LabelledTrack>> seen = frame < 1 ? List.of() : masks.at(frame - 1);
+            List<Rle> whole = seen.stream().map(one -> one.mask().mask()).toList();
+            List<Rle> visible = layered ? LayeredMasks.visible(whole) : whole;
+            return IntStream.range(0, seen.size())
+                    .filter(i -> visible.get(i).area() > 0)
+                    .mapToObj(i -> MotDetection.of(
+                            seen.get(i).track().id(),
+                            classes.get(seen.get(i).track().category()),
+                            false,
+                            visible.get(i)))
+                    .toList();
+        };
+        return new Sequence(
+                source,
+                IntStream.rangeClosed(1, video.frames()).toArray(),
+                detections,
+                ComputedList.of(
+                        dataset.frameNames(video), file -> Location.stem(file.substring(file.lastIndexOf('/') + 1))),
+                new FrameSize(video.width(), video.height()),
+                true,
+                false);
+    }
+
+    int first() {
+        return frames.length == 0 ? 1 : frames[0];
+    }
+
+    int last() {
+        return frames.length == 0 ? 0 : frames[frames.length - 1];
+    }
+}

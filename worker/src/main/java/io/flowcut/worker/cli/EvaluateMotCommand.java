@@ -1,0 +1,100 @@
+package io.flowcut.worker.cli;
+
+import io.flowcut.activities.evaluation.mot.MotEvaluator;
+import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.worker.tracking.Evaluation;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code flowcut evaluate mot}. */
+@Command(
+        name = "mot",
+        description = {
+            "Compute the tracking metrics HOTA, DetA, AssA, IDF1 and MOTA, as TrackEval does.",
+            "",
+            "Ground truth with boxes is scored by boxes, and ground truth with masks by masks. A box that matches a distractor"
+                    + " (confidence 0) does not count, nor does an unmatched mask that lies mostly in an ignore region. A sequence with a"
+                    + " seqinfo.ini follows MOTChallenge's rules: only its pedestrians count, and its classes say what a distractor is."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  flowcut evaluate mot --gt MOT17/train --pred out --class person",
+            "  flowcut evaluate mot --gt DAVIS --pred out --masks --json metrics.json"
+        })
+final class EvaluateMotCommand extends BaseCommand {
+    @Option(
+            names = "--gt",
+            required = true,
+            paramLabel = "PATH",
+            description =
+                    "Ground truth: MOTChallenge or MOTS text as SEQ/gt/gt.txt, gt/SEQ.txt or SEQ.txt, or masks as Annotations/SEQ/FRAME.png.")
+    private Path truth;
+
+    @Option(
+            names = "--pred",
+            required = true,
+            paramLabel = "PATH",
+            description =
+                    "Predicted tracks: an output folder of flowcut label, or MOTChallenge or MOTS text as SEQ.txt.")
+    private Path predicted;
+
+    @Option(names = "--masks", description = "Score masks where the ground truth has both boxes and masks.")
+    private boolean masks;
+
+    @Option(
+            names = "--class",
+            paramLabel = "NAME",
+            description = "Score only the predicted tracks of this class; default: all.")
+    private Optional<String> category = Optional.empty();
+
+    @Mixin
+    private FiguresOutput figures;
+
+    @Override
+    public Integer call() {
+        MotEvaluator.Result result = new MotEvaluator(predicted, category).evaluate(truth, masks);
+        Map<String, Number> combined = result.combined().metrics();
+        Map<String, Map<String, Number>> sequences = new LinkedHashMap<>();
+        result.sequences().forEach((name, scores) -> sequences.put(name, scores.metrics()));
+        String kind = result.masks() ? "masks" : "boxes";
+        print(kind, sequences, combined);
+        result.notes().forEach(this::note);
+
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("scored", kind);
+        json.putAll(combined);
+        json.put("sequences", sequences);
+        figures.write(json, terminal());
+
+        Map<String, Double> metrics = new LinkedHashMap<>();
+        combined.forEach((name, value) -> metrics.put(name, value.doubleValue()));
+        Path labels = predicted.resolve(OutputNames.ANNOTATIONS);
+        track(new Evaluation(
+                result.masks() ? "mots" : "mot", truth, Files.isRegularFile(labels) ? labels : predicted, metrics));
+        return ExitCode.DONE;
+    }
+
+    private void print(String kind, Map<String, Map<String, Number>> sequences, Map<String, Number> combined) {
+        String all = "all sequences";
+        String first =
+                "%-" + sequences.keySet().stream().mapToInt(String::length).reduce(all.length(), Math::max) + "s";
+        terminal().printf(first, kind);
+        combined.keySet().forEach(name -> terminal().printf(" %7s", name));
+        terminal().printf("%n");
+        sequences.forEach((name, metrics) -> row(first, name, metrics));
+        row(first, all, combined);
+    }
+
+    private void row(String first, String name, Map<String, Number> metrics) {
+        terminal().printf(first, name);
+        metrics.values().forEach(value -> terminal().printf(value instanceof Long ? " %7d" : " %7.4f", value));
+        terminal().printf("%n");
+    }
+}

@@ -1,0 +1,188 @@
+package io.flowcut.worker.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.storage.Json;
+import java.awt.image.BufferedImage;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@code flowcut dataset assemble} with the datasets of other tools. */
+class AnnotatedDatasetsTest extends CommandTest {
+    private static final String TRIANGLE = " 0.1 0.1 0.9 0.1 0.1 0.9\n";
+
+    private void text(String name, String content) {
+        OutputFolder.of(folder).write(name, content.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** An image of 64x48 pixels that no other one equals. */
+    private void image(String name) throws IOException {
+        BufferedImage image = new BufferedImage(64, 48, BufferedImage.TYPE_INT_RGB);
+        new Random(name.hashCode())
+                .ints(200, 0, 64 * 48)
+                .forEach(pixel -> image.setRGB(pixel % 64, pixel / 64, 0xffffff));
+        Files.createDirectories(folder.resolve(name).getParent());
+        ImageIO.write(
+                image, name.substring(name.length() - 3), folder.resolve(name).toFile());
+    }
+
+    private void writeYolo() throws IOException {
+        text("yolo/data.yaml", "train: images/train\nval: images/val\nnames: [cat, dog]\n");
+        for (String name : List.of("train/a", "train/b", "train/empty", "val/a")) {
+            image("yolo/images/" + name + ".jpg");
+        }
+        text("yolo/labels/train/a.txt", "1" + TRIANGLE);
+        text("yolo/labels/train/b.txt", "0" + TRIANGLE + "1 0.875 0.875 0.25 0.25\n");
+        text("yolo/labels/train/empty.txt", "");
+        text("yolo/labels/train/lost.txt", "0" + TRIANGLE);
+        text("yolo/labels/val/a.txt", "1" + TRIANGLE);
+    }
+
+    /** Its labels are those of a copy of twice the size. */
+    private void writeCoco() throws IOException {
+        image("coco/train2017/c.png");
+        text("coco/annotations/captions_train2017.json", """
+                {"images": [{"id": 1, "file_name": "c.png", "width": 128, "height": 96}], "annotations": [{"image_id": 1, "caption": "A dog."}]}""");
+        text("coco/annotations/instances_train2017.json", """
+                {"images": [{"id": 1, "file_name": "c.png", "width": 128, "height": 96}],
+                 "categories": [{"id": 18, "name": "dog"}, {"id": 19, "name": "horse"}],
+                 "annotations": [{"image_id": 1, "category_id": 18, "segmentation": [[0, 0, 64, 0, 64, 24, 32, 48, 0, 48]]}]}""");
+    }
+
+    /** Every second frame is annotated, and a cat is in the last of them alone. */
+    private void writeVis() throws IOException {
+        for (int frame = 0; frame < 5; frame++) {
+            image("vis/train/JPEGImages/v/0000" + frame + ".jpg");
+        }
+        text("vis/train.json", """
+                {"videos": [{"id": 1, "width": 64, "height": 48, "file_names": ["v/00000.jpg", "v/00002.jpg", "v/00004.jpg"]}],
+                 "categories": [{"id": 1, "name": "horse"}, {"id": 2, "name": "cat"}],
+                 "annotations": [{"id": 1, "video_id": 1, "category_id": 1, "segmentations": [%s, %s, %<s]},
+                                 {"id": 2, "video_id": 1, "category_id": 2, "segmentations": [null, null, %s]}]}""".formatted(square(0, 20), square(30, 20), square(55, 1)));
+    }
+
+    private static String square(int left, int side) {
+        return Json.text(Rle.full(side, side).placed(left, 10, 64, 48));
+    }
+
+    private void assembleAll() throws IOException {
+        writeYolo();
+        writeCoco();
+        writeVis();
+        succeed("generate", "--clips", "1", "--seed", "5", "--frames", "2", "--size", "96x64", "--out", path("own"));
+        succeed(
+                "dataset",
+                "assemble",
+                path("own"),
+                path("yolo/data.yaml"),
+                path("coco"),
+                path("vis/train.json"),
+                "--out",
+                path("dataset"),
+                "--set",
+                "assembly.valShare=0.01");
+    }
+
+    /** Each object as its video, its frames, its class and its score. */
+    private List<String> objects(String file) throws IOException {
+        JsonNode side = json(file);
+        List<String> objects = new ArrayList<>();
+        for (JsonNode object : side.get("annotations")) {
+            JsonNode video = side.get("videos").get(object.get("video_id").asInt() - 1);
+            objects.add(video.get("source_video").asText().replaceFirst("-.*", "") + " " + video.get("frames") + " "
+                    + side.get("categories")
+                            .get(object.get("category_id").asInt() - 1)
+                            .get("name")
+                            .asText() + " " + object.get("score").asDouble());
+        }
+        return objects;
+    }
+
+    @Test
+    void threeFormatsJoinAnOutputWithTheirClassesByNameAndKeepTheirSplit() throws IOException {
+        assembleAll();
+
+        assertThat(json("dataset/dataset.json").get("classes"))
+                .extracting(JsonNode::asText)
+                .containsExactlyInAnyOrder("cat", "dog", "horse", "object");
+        assertThat(objects("dataset/train.json"))
+                .anyMatch(object -> object.startsWith("seed5 [0,1] object"))
+                .filteredOn(object -> !object.startsWith("seed5"))
+                .containsExactly(
+                        "a [0,0] dog 1.0",
+                        "b [0,0] cat 1.0",
+                        "c [0,0] dog 1.0",
+                        "v [0,2] horse 1.0",
+                        "v [4,4] horse 1.0",
+                        "v [4,4] cat 1.0");
+        assertThat(objects("dataset/val.json")).containsExactly("a [0,0] dog 1.0");
+        assertThat(json("dataset/train.json").at("/annotations/2/bboxes/0")).hasToString("[0,0,32,24]");
+        assertThat(Files.readAllLines(folder.resolve("dataset/videos.jsonl")))
+                .filteredOn(line -> line.contains("ignored"))
+                .singleElement()
+                .asString()
+                .contains("b.jpg", Json.text(Rle.full(16, 12).placed(48, 36, 64, 48)));
+        assertThat(out.toString()).contains("missing or damaged: ", "lost.txt", "1 objects have a box but no mask");
+        assertThat(folder.resolve("dataset/README.md")).content().contains("with the masks of annotated datasets");
+    }
+
+    @Test
+    @Tag("slow")
+    void aModelTrainsOnThemForTwoRounds() throws IOException {
+        assembleAll();
+        List<String> train = List.of(
+                "train",
+                "--data",
+                path("dataset"),
+                "--rounds",
+                "2",
+                "--set",
+                "training.steps=2",
+                "--set",
+                "training.batch=2",
+                "--set",
+                "network.width=96",
+                "--set",
+                "network.height=64",
+                "--out");
+        succeed(Stream.concat(train.stream(), Stream.of(path("training"))).toArray(String[]::new));
+
+        assertThat(folder.resolve("training/model/model.json")).content().contains("cat", "dog", "horse");
+        assertThat(json("training/training.json").get("rounds")).hasSize(2);
+    }
+
+    private String refusal(String dataset) {
+        err.getBuffer().setLength(0);
+        assertThat(run("dataset", "assemble", path(dataset), "--out", path("dataset"), "--quiet"))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString().strip()).hasLineCount(1);
+        assertThat(folder.resolve("dataset/dataset.json")).doesNotExist();
+        return err.toString();
+    }
+
+    @Test
+    void boxesAloneAndLabelsWithoutTheirImagesAreRefusedInOneLine() throws IOException {
+        text("boxes/labels/a.txt", "0 0.5 0.5 0.2 0.2\n");
+        text("tracks/a.txt", "1,1,1,1,10,10,1,1,1\n");
+        text("alone/labels/a.txt", "0" + TRIANGLE);
+        image("turned/c.png");
+        text("turned/coco.json", """
+                {"images": [{"id": 1, "file_name": "c.png", "width": 48, "height": 64}], "annotations": [{"image_id": 1, "segmentation": [[0, 0, 30, 0, 0, 30]]}]}""");
+
+        assertThat(refusal("boxes")).contains("boxes: has no masks", "flowcut label --prompts");
+        assertThat(refusal("tracks")).contains("holds MOTChallenge text", "flowcut label --prompts");
+        assertThat(refusal("alone")).contains("its images were not found", "a.txt");
+        assertThat(refusal("turned")).contains("c.png: 64x48 pixels, but its labels are for 48x64");
+    }
+}

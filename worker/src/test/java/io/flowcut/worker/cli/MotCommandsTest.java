@@ -1,0 +1,276 @@
+package io.flowcut.worker.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.dataset.PalettePng;
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.storage.Json;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The exports for trackers and detectors, and {@code flowcut evaluate mot}. */
+class MotCommandsTest extends CommandTest {
+    private static final int WIDTH = 160;
+    private static final int HEIGHT = 120;
+    private static final int FRAMES = 24;
+
+    private void text(String name, String content) throws IOException {
+        OutputFolder.of(folder).write(name, content.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private JsonNode evaluate(String truth, String predicted, String... more) throws IOException {
+        succeed(Stream.concat(
+                        Stream.of(
+                                "evaluate",
+                                "mot",
+                                "--gt",
+                                path(truth),
+                                "--pred",
+                                path(predicted),
+                                "--json",
+                                path("metrics.json")),
+                        Stream.of(more))
+                .toArray(String[]::new));
+        return json("metrics.json");
+    }
+
+    private String refusal(String truth, String predicted, String... more) {
+        err.getBuffer().setLength(0);
+        assertThat(run(Stream.concat(
+                                Stream.of("evaluate", "mot", "--gt", path(truth), "--pred", path(predicted)),
+                                Stream.of(more))
+                        .toArray(String[]::new)))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString().strip()).hasLineCount(1);
+        return err.toString();
+    }
+
+    private static Rle box(int left, int top, int width, int height) {
+        return Rle.full(width, height).placed(left, top, 8, 6);
+    }
+
+    /** A dog with the id 700 and a person in front of it, in three frames of which the last two were labelled, but for their last column. */
+    private void writeLabels() throws IOException {
+        String track =
+                "{\"id\": %d, \"track_id\": %d, \"video_id\": 1, \"category_id\": %d, \"score\": 0.5, \"segmentations\": %s}";
+        text("out/annotations.json", """
+                {"videos": [{"id": 1, "width": 8, "height": 6, "file_names": ["a/00000.jpg", "a/00001.jpg", "a/00002.jpg"]}],
+                 "categories": [{"id": 1, "name": "dog"}, {"id": 2, "name": "person"}], "annotations": [%s, %s]}
+                """.formatted(
+                        track.formatted(1, 700, 1, Json.text(Collections.nCopies(3, box(0, 0, 4, 4)))),
+                        track.formatted(2, 9, 2, Json.text(Collections.nCopies(3, box(2, 1, 3, 2))))));
+    }
+
+    @Test
+    void exportsKeepIdsAndClassesAndMasksDoNotOverlap() throws IOException {
+        writeLabels();
+        succeed("export", path("out"), "--format", "mot", "--out", path("mot"));
+        succeed("export", path("out"), "--format", "mots", "--out", path("mots"));
+
+        assertThat(folder.resolve("mot/a.txt"))
+                .content()
+                .startsWith("1,9,3,2,3,2,0.5000,2,-1\n1,700,1,1,4,4,0.5000,1,-1\n2,9,");
+        assertThat(folder.resolve("mot/classes.names")).hasContent("dog\nperson\n");
+        assertThat(err.toString()).contains("takes class 1 alone");
+        assertThat(folder.resolve("mots/a.txt"))
+                .content()
+                .startsWith("1 9 2 6 8 " + box(2, 1, 3, 2).compressed() + "\n1 700 3 6 8 "
+                        + box(0, 0, 4, 4).without(box(2, 1, 3, 2)).compressed() + "\n");
+        assertThat(folder.resolve("mots/classes.names")).hasContent("car\nperson\ndog\n");
+
+        assertThat(evaluate("mots", "out").get("scored").asText()).isEqualTo("masks");
+        assertThat(evaluate("mots", "out").get("HOTA").asDouble()).isEqualTo(1);
+        assertThat(evaluate("mot", "out").get("HOTA").asDouble()).isEqualTo(1);
+        for (String predicted : List.of("out", "mot")) {
+            assertThat(evaluate("mot", predicted, "--class", "dog")
+                            .get("CLR_Re")
+                            .asDouble())
+                    .isEqualTo(0.5);
+        }
+        assertThat(refusal("mot", "out", "--class", "cat")).contains("no track has the class cat");
+
+        succeed("export", path("out"), "--format", "mot", "--no-classes", "--out", path("mot"));
+        assertThat(folder.resolve("mot/classes.names")).doesNotExist();
+    }
+
+    @Test
+    void whatWasNotLookedAtIsLeftOutOrAnIgnoreRegion() throws IOException {
+        succeed("generate", "--clips", "1", "--seed", "5", "--frames", "6", "--size", "96x64", "--out", path("clip"));
+        succeed(
+                "label",
+                path("clip/frames"),
+                "--out",
+                path("out"),
+                "--set",
+                "features.model=motion",
+                "--start",
+                "2f",
+                "--region",
+                "0,0,80,64");
+        succeed("export", path("out"), "--format", "mots", "--out", path("mots.txt"));
+
+        String outside =
+                " 10000 10 64 96 " + Rle.full(16, 64).placed(80, 0, 96, 64).compressed();
+        assertThat(Files.readAllLines(folder.resolve("mots.txt")))
+                .noneMatch(line -> line.startsWith("1 "))
+                .contains("6" + outside);
+    }
+
+    @Test
+    void aBoxOnADistractorDoesNotCountUnlessMotChallengesClassesSayOtherwise() throws IOException {
+        String truth = "1,1,1,1,10,10,1,1,1\n1,2,31,1,10,10,0,9,1\n2,1,1,1,10,10,1,1,1\n";
+        text("plain/gt/a.txt", truth);
+        text("plain/gt/b.txt", truth);
+        text("benchmark/a/gt/gt.txt", truth);
+        text("benchmark/a/seqinfo.ini", "[Sequence]\nseqLength=3\n");
+        text(
+                "found/a.txt",
+                "1,5,1,1,10,10,1,-1,-1,-1\n1,6,31,1,10,10,1,-1,-1,-1\n2,7,1,1,10,10,1,-1,-1,-1\n3,7,1,1,10,10,1,-1,-1,-1\n");
+
+        JsonNode plain = evaluate("plain", "found");
+        assertThat(plain.get("CLR_Pr").asDouble()).isEqualTo(1);
+        assertThat(plain.get("MOTA").asDouble()).isEqualTo(0.5);
+        assertThat(plain.get("HOTA").asDouble()).isEqualTo(Math.sqrt(0.5), within(1e-12));
+        assertThat(err.toString()).contains("1 of 2 sequences were scored");
+        assertThat(evaluate("benchmark", "found").get("CLR_Pr").asDouble()).isEqualTo(0.5);
+    }
+
+    @Test
+    void sidesThatDoNotFitAreRefusedInOneLine() throws IOException {
+        writeLabels();
+        write("small/a/00000.png", 2, 1, 0, 0, 0);
+        text("boxes/a.txt", "1,1,1,1,10,10,1,1,1\n");
+        text("twice/a.txt", "1,1,1,1,10,10,1,1,1\n1,1,5,1,10,10,1,1,1\n");
+        text("others/b.txt", "1,1,1,1,10,10,1,1,1\n");
+        text("others/c.txt", "");
+        text("words/a.txt", "no tracks here\n");
+
+        assertThat(refusal("small", "out")).contains("a has frames of 8x6, but its ground truth has 2x2");
+        assertThat(refusal("small", "boxes")).contains("a.txt: has boxes, but the ground truth is scored by masks");
+        assertThat(refusal("boxes", "out", "--masks")).contains("no masks to score by");
+        assertThat(refusal("boxes", "twice")).contains("a.txt: frame 1 has the identity 1 twice");
+        assertThat(refusal("others", "out")).contains("has none of the ground truth's sequences, such as b");
+        assertThat(refusal("words", "out")).contains("neither MOTChallenge nor MOTS text");
+    }
+
+    /** In the versions of .ci/detectors.txt. */
+    @Test
+    @Tag("slow")
+    void trackEvalAndUltralyticsReadTheExportsAndTheMetricsAreTrackEvals() throws Exception {
+        String python = System.getenv("FLOWCUT_DETECTORS_PYTHON");
+        if (python == null && "1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
+            throw new IllegalStateException("FLOWCUT_DETECTORS_PYTHON is not set");
+        }
+        Assumptions.assumeTrue(python != null, "skipped: FLOWCUT_DETECTORS_PYTHON names no Python with TrackEval");
+        succeed(
+                "generate",
+                "--clips",
+                "3",
+                "--seed",
+                "5",
+                "--frames",
+                "" + FRAMES,
+                "--size",
+                WIDTH + "x" + HEIGHT,
+                "--out",
+                path("labels"));
+        for (String format : List.of("mot", "mots", "yolo-boxes")) {
+            succeed("export", path("labels"), "--format", format, "--out", path("exports/" + format));
+        }
+        for (int clip = 0; clip < 3; clip++) {
+            writeOtherTruth("seed5-0000" + clip, new Random(clip));
+        }
+
+        Path script = Path.of(MotCommandsTest.class.getResource("trackers.py").toURI());
+        ProcessBuilder command =
+                new ProcessBuilder(python, "-B", script.toString(), folder.toString()).redirectErrorStream(true);
+        command.environment().putAll(Map.of("YOLO_CONFIG_DIR", folder.toString(), "YOLO_OFFLINE", "true"));
+        Process process = command.start();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertThat(process.waitFor()).as(printed).isZero();
+        JsonNode official = Json.COMPACT.readTree(printed.substring(printed.lastIndexOf('\n') + 1));
+
+        for (String kind : List.of("mot", "mots")) {
+            assertThat(official.at("/" + kind + "/all/HOTA").asDouble()).isBetween(0.1, 0.8);
+            assertThat(official.at("/" + kind + "/all/IDSW").asDouble()).isPositive();
+            for (String predicted : List.of("labels", "exports/" + kind)) {
+                JsonNode ours = evaluate("truth/" + kind, predicted);
+                official.get(kind)
+                        .properties()
+                        .forEach(sequence -> sequence.getValue().properties().forEach(metric -> {
+                            JsonNode scores = sequence.getKey().equals("all")
+                                    ? ours
+                                    : ours.get("sequences").get(sequence.getKey());
+                            assertThat(scores.get(metric.getKey()).asDouble())
+                                    .as("%s of %s, %s", metric.getKey(), sequence.getKey(), predicted)
+                                    .isEqualTo(metric.getValue().asDouble(), within(1e-12));
+                        }));
+            }
+        }
+    }
+
+    /** Ground truth that differs from the labels: objects are shifted, missing, renumbered or ignored, and some frames are empty. */
+    private void writeOtherTruth(String video, Random random) throws IOException {
+        StringBuilder boxes = new StringBuilder();
+        StringBuilder masks = new StringBuilder();
+        for (int frame = 1; frame < FRAMES - 1; frame += 1 + random.nextInt(8) / 7) {
+            Path file = folder.resolve(String.format(Locale.ROOT, "labels/masks/%s/%05d.png", video, frame - 1));
+            byte[] labels = new PalettePng().read(file).labels();
+            byte[] shifted = new byte[labels.length];
+            int shift = WIDTH * random.nextInt(8);
+            System.arraycopy(labels, 0, shifted, shift, labels.length - shift);
+            List<Rle> ignored = new ArrayList<>();
+            for (Map.Entry<Integer, Rle> object :
+                    new LabelMap(WIDTH, HEIGHT, shifted).objects().entrySet()) {
+                int id = 1 + (object.getKey() + frame / 9) % 10;
+                int category = List.of(1, 1, 1, 1, 1, 1, 1, 7, 9, 0).get(random.nextInt(10));
+                Box box = object.getValue().box();
+                if (category > 0) {
+                    boxes.append(String.format(
+                            Locale.ROOT,
+                            "%d,%d,%.2f,%d,%d,%d,%d,%d,1\n",
+                            frame,
+                            id,
+                            box.left() + 4 * random.nextDouble(),
+                            box.top() + 1,
+                            box.width(),
+                            box.height(),
+                            category == 1 ? 1 : 0,
+                            category));
+                }
+                if (category == 1) {
+                    masks.append(frame + " " + (2000 + id) + " 2 " + HEIGHT + " " + WIDTH + " "
+                            + object.getValue().compressed() + "\n");
+                } else if (category > 1) {
+                    ignored.add(object.getValue());
+                }
+            }
+            if (!ignored.isEmpty()) {
+                masks.append(frame + " 10000 10 " + HEIGHT + " " + WIDTH + " "
+                        + Rle.merge(ignored, false).compressed() + "\n");
+            }
+        }
+        text("truth/mot/" + video + "/gt/gt.txt", boxes.toString());
+        text("truth/mots/" + video + "/gt/gt.txt", masks.toString());
+        for (String kind : List.of("mot", "mots")) {
+            text("truth/" + kind + "/" + video + "/seqinfo.ini", "[Sequence]\nseqLength=" + FRAMES + "\n");
+        }
+    }
+}
