@@ -36,5 +36,8 @@ public final class OutputNames {
     /** The id of the job whose workers write to the folder. */
     public static final String JOB = OWN + "/job";
 
+    /** What a review keeps between its starts: the keys of classes, and the objects that wait for propagation. */
+    public static final String REVIEW = OWN + "/review";
+
     private OutputNames() {}
 }

@@ -15,6 +15,7 @@ import io.flowcut.activities.dataset.export.DoubtfulTracks;
 import io.flowcut.activities.dataset.export.DoubtfulTracks.Doubt;
 import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.activities.storage.Location;
+import io.flowcut.worker.review.PublicUrl;
 import io.flowcut.worker.review.ReviewServer;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.worker.run.StopSignal;
@@ -73,6 +74,12 @@ final class ReviewCommand extends BaseCommand {
                     "The address that --serve listens on; default: ${DEFAULT-VALUE}, which only this machine reaches.")
     private String host = "127.0.0.1";
 
+    @Option(
+            names = "--public-url",
+            paramLabel = "URL",
+            description = "The address at which a proxy serves --port, such as https://example.org/review.")
+    private Optional<String> publicUrl = Optional.empty();
+
     @Option(names = "--worst", paramLabel = "N", description = "How many tracks; default: ${DEFAULT-VALUE}.")
     private int worst = 10;
 
@@ -87,7 +94,7 @@ final class ReviewCommand extends BaseCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        for (String option : serve ? List.of("--worst", "--out") : List.of("--port", "--host")) {
+        for (String option : serve ? List.of("--worst", "--out") : List.of("--port", "--host", "--public-url")) {
             if (isGiven(option)) {
                 throw misused(option + (serve ? " has no meaning with --serve" : " needs --serve"));
             }
@@ -99,16 +106,22 @@ final class ReviewCommand extends BaseCommand {
         if (port < 0 || port > HIGHEST_PORT) {
             throw misused("--port: " + port + " is not a port");
         }
-        try (ReviewServer server = ReviewServer.start(config.load(environment()), labels, host, port)) {
+        Optional<PublicUrl> proxy = publicUrl.map(PublicUrl::parse);
+        if (proxy.isPresent() && port == 0) {
+            throw misused("--public-url needs the --port that the proxy forwards to");
+        }
+        try (ReviewServer server = ReviewServer.start(config.load(environment()), labels, host, port, proxy)) {
             StopSignal stop = new StopSignal();
             new Signals(
                             stop,
                             terminal().err(),
                             "stopping; the labels and the report get the last edits (a second signal stops at once)")
                     .install();
-            if (!server.isLoopback()) {
+            if (!proxy.map(PublicUrl::isEncrypted).orElse(server.isLoopback())) {
                 note(
                         "other machines can connect; whoever has the address can edit, and the connection is not encrypted");
+            } else if (!server.isLoopback()) {
+                note("the connection from the proxy to this server is not encrypted");
             }
             note("open this address in a browser; Ctrl-C ends the review");
             terminal().out().println(server.address());

@@ -134,6 +134,7 @@ public final class HtmlReport {
         int shown = Math.min(MAX_VIDEOS, labelled);
         int pictures = shown == 0 ? 0 : Math.min(MAX_PICTURES_A_VIDEO, Math.max(4, MAX_PICTURES / shown));
         int[] histogram = new int[HISTOGRAM_BINS];
+        EarlierImages earlier = new EarlierImages(folder.resolve(OutputNames.REPORT), summary);
         out.writeStartObject();
         out.writeFieldName("summary");
         json.writeValue(out, summary.listing(MAX_LISTED));
@@ -155,7 +156,7 @@ public final class HtmlReport {
                     unlisted |= listed.size() < tracks.tracks().size();
                     try (FrameSource frames = opener.apply(video.info())) {
                         new VideoSection(video, listed, checked.apply(video.info()), View.of(video.info(), store), SIDE)
-                                .write(out, frames, images);
+                                .write(out, frames, images, earlier.of(tracks.videoId()));
                         if (number % ((shown + SHEET - 1) / SHEET) == 0) {
                             addTo(sheet, tracks, video.info().labelled(), frames, Math.max(1, SHEET / shown));
                         }

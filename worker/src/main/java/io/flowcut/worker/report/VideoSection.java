@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.image.PictureEncoder;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.MasksByFrame;
 import io.flowcut.activities.matching.Track;
@@ -79,8 +80,13 @@ public final class VideoSection {
         return listed.stream().mapToObj(tracks::get).toList();
     }
 
-    /** Writes an object with the facts and some frames. */
-    void write(JsonGenerator out, FrameSource frames, List<Integer> pictures) throws IOException {
+    /**
+     * Writes an object with the facts and some frames.
+     *
+     * @param known images that are there already, by frame
+     */
+    void write(JsonGenerator out, FrameSource frames, List<Integer> pictures, Map<Integer, String> known)
+            throws IOException {
         out.writeStartObject();
         writeFacts(out, (info.frames() + MOST_STEPS - 1) / MOST_STEPS, Set.copyOf(pictures));
         int shown = pictures.size();
@@ -88,8 +94,13 @@ public final class VideoSection {
         Deque<CompletableFuture<String>> ahead = new ArrayDeque<>();
         for (int i = 0; i < shown; i++) {
             while (ahead.size() < AHEAD && i + ahead.size() < shown) {
-                RgbImage next = frames.read(pictures.get(i + ahead.size()));
-                ahead.addLast(CompletableFuture.supplyAsync(() -> picture(next)));
+                int next = pictures.get(i + ahead.size());
+                if (known.containsKey(next)) {
+                    ahead.addLast(CompletableFuture.completedFuture(known.get(next)));
+                } else {
+                    RgbImage image = frames.read(next);
+                    ahead.addLast(CompletableFuture.supplyAsync(() -> picture(image)));
+                }
             }
             int frame = pictures.get(i);
             writeFrame(out, frame, frames.name(frame), ahead.removeFirst().join());
@@ -176,20 +187,39 @@ public final class VideoSection {
         return view.lookedAt(frame);
     }
 
-    /** Run lengths in row order at the size of the images, outside first. */
+    /** Run lengths in row order at the size of the images, outside first. A run inside the mask ends with its row. */
     public int[] runs(Rle mask) {
-        byte[] pixels = mask.resized(width, height).decode().pixels();
-        IntStream.Builder runs = IntStream.builder();
-        int value = 0;
-        int start = 0;
-        for (int i = 0; i < pixels.length; i++) {
-            if (pixels[i] != value) {
-                runs.add(i - start);
-                value = pixels[i];
-                start = i;
+        Rle fitted = mask.resized(width, height);
+        Box box = fitted.box();
+        int[] columns = fitted.counts();
+        // Only the mask's box is unpacked, since a crowd has many small ones.
+        boolean[] inside = new boolean[box.width() * box.height()];
+        for (int i = 0, at = 0; i < columns.length; at += columns[i++]) {
+            for (int x = at / height, y = at % height, left = i % 2 * columns[i]; left > 0; left--) {
+                inside[(y - box.top()) * box.width() + x - box.left()] = true;
+                if (++y == height) {
+                    y = 0;
+                    x++;
+                }
             }
         }
-        return runs.add(pixels.length - start).build().toArray();
+        IntStream.Builder runs = IntStream.builder();
+        int written = 0;
+        for (int y = 0; y < box.height(); y++) {
+            int row = (box.top() + y) * width + box.left();
+            boolean before = false;
+            for (int x = 0; x <= box.width(); x++) {
+                boolean now = x < box.width() && inside[y * box.width() + x];
+                if (now != before) {
+                    runs.add(row + x - written);
+                    written = row + x;
+                    before = now;
+                }
+            }
+        }
+        return (written < width * height ? runs.add(width * height - written) : runs)
+                .build()
+                .toArray();
     }
 
     private String picture(RgbImage frame) {

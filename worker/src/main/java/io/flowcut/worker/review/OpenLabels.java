@@ -8,6 +8,7 @@ import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.workflows.error.FlowCutException;
@@ -35,6 +36,7 @@ final class OpenLabels {
     private final Cache<String, OpenVideo> open =
             Caffeine.newBuilder().maximumSize(OPEN).softValues().build();
 
+    private final ClassKeys keys;
     private Loaded loaded;
 
     /** Counts changes, so that a page can ask for those after its own state. */
@@ -63,13 +65,17 @@ final class OpenLabels {
      *
      * @param whole whether the earlier cards are void
      * @param unread videos whose cards are still to come
+     * @param keys as {@link ClassKeys} has them
      */
-    record Changes(long version, boolean whole, List<VideoCard> videos, int unread, List<String> classes) {}
+    record Changes(
+            long version, boolean whole, List<VideoCard> videos, int unread, List<String> classes, List<String> keys) {}
 
     /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
     OpenLabels(CorrectedOutput output, Storage storage) {
         this.output = output;
         this.storage = storage;
+        keys = new ClassKeys(
+                storage.files(), output.root().resolve(OutputNames.REVIEW).resolve("keys.txt"));
         loaded = load(output, storage, version);
     }
 
@@ -151,7 +157,7 @@ final class OpenLabels {
                 .filter(card -> whole || card.version() > known)
                 .map(Versioned::card)
                 .toList();
-        return new Changes(version, whole, changed, loaded.unread().size(), classes());
+        return new Changes(version, whole, changed, loaded.unread().size(), classes(), keys.of(classes()));
     }
 
     synchronized VideoCard card(String id) {
@@ -180,6 +186,7 @@ final class OpenLabels {
      */
     synchronized void save(Map<VideoInfo, Corrections> edited) {
         CheckedTracks checked = loaded.checked();
+        keys.keep(classes());
         // If the writing fails, the folder is read again: what was put must not be written with a later edit.
         loaded.stamps().distrust(Stamps.Part.CORRECTIONS);
         checked.put(edited);

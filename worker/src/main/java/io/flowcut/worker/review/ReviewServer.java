@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
@@ -45,9 +46,11 @@ public final class ReviewServer implements AutoCloseable {
      * @param out output folder of a labelling, or {@code s3://bucket/prefix}
      * @param host an address or name of this machine
      * @param port 0 for any free one
+     * @param proxy where browsers reach it, if a proxy stands before it
      * @throws FlowCutException of type Config when it cannot listen there, of type BadInput when the folder cannot be reviewed
      */
-    public static ReviewServer start(FlowCutConfig config, String out, String host, int port) {
+    public static ReviewServer start(
+            FlowCutConfig config, String out, String host, int port, Optional<PublicUrl> proxy) {
         // They load while the labels are read.
         NativeLibraries.begin();
         Server server = new Server(new QueuedThreadPool(THREADS, 4));
@@ -64,11 +67,13 @@ public final class ReviewServer implements AutoCloseable {
             connector.setPort(port);
             connector.open();
             review = new Review(config, out, storage);
-            Guard guard = new Guard(host);
+            Guard guard = new Guard(host, proxy);
             server.setHandler(new GracefulHandler(new Routes(guard, review)));
             server.start();
             String shown = listened.isAnyLocalAddress() ? "localhost" : host;
-            URI address = new URI("http", null, shown, connector.getLocalPort(), guard.prefix(), null, null);
+            URI address = proxy.isPresent()
+                    ? new URI(proxy.get().origin() + proxy.get().path() + guard.prefix())
+                    : new URI("http", null, shown, connector.getLocalPort(), guard.prefix(), null, null);
             return new ReviewServer(storage, review, server, address, listened.isLoopbackAddress());
         } catch (Exception e) {
             try (storage;

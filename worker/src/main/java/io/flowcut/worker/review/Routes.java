@@ -88,7 +88,7 @@ final class Routes extends Handler.Abstract {
         String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "");
         Reply reply = guard.refusal(given.get(HttpHeader.HOST), given.get(HttpHeader.ORIGIN), path)
                 .map(why -> Reply.text(HttpStatus.FORBIDDEN_403, why))
-                .orElseGet(() -> reply(request, path.substring(guard.prefix().length())));
+                .orElseGet(() -> reply(request, guard.below(path).orElseThrow()));
         response.setStatus(reply.status());
         response.getHeaders()
                 .put(HttpHeader.CONTENT_TYPE, reply.type())

@@ -183,11 +183,11 @@ public final class CorrectedOutput {
          * @param changed tells the videos whose masks have to be written
          */
         public void publish(Start start, CheckedTracks checked, Predicate<VideoResult> changed) {
-            publish(start, checked, changed, true, Runnable::run);
+            write(start, checked, changed, video -> true, true, Runnable::run);
         }
 
         /**
-         * The same, for a caller that writes them again and again.
+         * The same, for a caller that writes them again and again. The other videos keep their entries in the label files.
          *
          * @param report whether the report is written as well
          * @param replacing is given the step that replaces the earlier labels, and runs it
@@ -196,6 +196,30 @@ public final class CorrectedOutput {
                 Start start,
                 CheckedTracks checked,
                 Predicate<VideoResult> changed,
+                boolean report,
+                Consumer<Runnable> replacing) {
+            // The warning about the parts of a long video comes from assembling it.
+            List<String> warned = start.summary()
+                    .path("warnings")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .filter(warning -> warning.contains(OutputNames.ANNOTATIONS))
+                    .map(warning -> warning.split(": ", 2)[0])
+                    .toList();
+            write(
+                    start,
+                    checked,
+                    changed,
+                    changed.or(video -> warned.contains(video.info().source().videoId())),
+                    report,
+                    replacing);
+        }
+
+        private void write(
+                Start start,
+                CheckedTracks checked,
+                Predicate<VideoResult> changed,
+                Predicate<VideoResult> assembled,
                 boolean report,
                 Consumer<Runnable> replacing) {
             FlowCutConfig settings = settings(start);
@@ -214,13 +238,14 @@ public final class CorrectedOutput {
                                 OutputNames.MASKS + "/" + video.info().source().videoId());
                     }
                 }
-                DatasetResult result = new DatasetAssembly(store, names)
-                        .process(
-                                new AssembleRequest(start.name(), start.found(), settings.pipeline(), staging.uri()),
-                                labelledBy,
-                                output,
-                                checked,
-                                videos -> {});
+                EarlierLabels earlier = new EarlierLabels(storage, root, start.found(), checked, assembled);
+                earlier.leaveOut(checked);
+                AssembleRequest request =
+                        new AssembleRequest(start.name(), start.found(), settings.pipeline(), staging.uri());
+                DatasetResult result = earlier.complete(
+                        request,
+                        new DatasetAssembly(store, earlier.names(names))
+                                .process(request, labelledBy, output, checked, videos -> {}));
                 replacing.accept(() -> staging.publish(masks, result, store));
                 Duration taken = Duration.ofMillis(
                         Math.round(1000 * start.summary().path("seconds").asDouble()));

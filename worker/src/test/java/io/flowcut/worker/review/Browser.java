@@ -38,6 +38,7 @@ final class Browser implements AutoCloseable {
         if (System.getProperty("user.name").equals("root")) {
             options.addArguments("--no-sandbox");
         }
+        options.setAcceptInsecureCerts(true);
         driver = new ChromeDriver(
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(program("chromedriver"))
@@ -45,8 +46,10 @@ final class Browser implements AutoCloseable {
                 options);
     }
 
-    private static File program(String name) {
-        Optional<File> found = Stream.of(System.getenv("PATH").split(File.pathSeparator))
+    /** Debian puts servers into /usr/sbin, which is not on the PATH of every user. */
+    static File program(String name) {
+        Optional<File> found = Stream.of(
+                        (System.getenv("PATH") + File.pathSeparator + "/usr/sbin").split(File.pathSeparator))
                 .map(folder -> new File(folder, name))
                 .filter(File::canExecute)
                 .findFirst();

@@ -128,6 +128,26 @@ class ReviewPageTest {
     }
 
     @Test
+    void behindNginxWithTlsEditsAreSavedWhetherItKeepsItsPathOrNot() throws Exception {
+        int port = Nginx.freePort();
+        int track = 0;
+        for (String passing : List.of("/;", "; proxy_set_header Host $host;")) {
+            int own = Nginx.freePort();
+            String url = "https://review.localhost:" + port + "/team/labels/";
+            String location = "location /team/labels/ { proxy_pass http://127.0.0.1:" + own + passing + " }";
+            try (ReviewServer server = Reviewed.behind(url, out, own);
+                    Nginx nginx = new Nginx(folder.resolve("nginx" + ++track), port, location)) {
+                assertThat(server.address().toString()).startsWith(url);
+                browser.open(server.address());
+                browser.click(tile(FIRST, track));
+                browser.type("d");
+                browser.awaitCount(".tile", 4 - track);
+            }
+        }
+        assertThat(tracks(annotations, FIRST)).isEmpty();
+    }
+
+    @Test
     void theGalleryIsSortedAndFiltered() throws Exception {
         try (Reviewed review = open()) {
             browser.choose("#sort", "size");

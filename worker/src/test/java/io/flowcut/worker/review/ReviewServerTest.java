@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.dataset.Outcomes;
+import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
@@ -16,6 +18,9 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.worker.run.Outputs;
+import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -255,6 +260,79 @@ class ReviewServerTest {
             assertThat(review.get("").headers().firstValue("Content-Security-Policy"))
                     .hasValueSatisfying(
                             policy -> assertThat(policy).contains("default-src 'none'", "frame-ancestors 'none'"));
+        }
+    }
+
+    @Test
+    void behindAProxyOnlyItsPublicPageWithTheTokenIsLetIn() throws Exception {
+        int port = Nginx.freePort();
+        try (ReviewServer review = Reviewed.behind("HTTPS://Review.Example:443/team/", out, port)) {
+            URI server = URI.create("http://127.0.0.1:" + port);
+            String page = review.address().getPath();
+            String host = "Host: review.example";
+            assertThat(review.address().toString()).startsWith("https://review.example/team/");
+            assertThat(status(server, page, host, "Origin: https://review.example"))
+                    .isEqualTo(200);
+
+            assertThat(status(server, "/team/", host)).isEqualTo(403);
+            assertThat(status(server, page.replace("/team", "/other"), host)).isEqualTo(403);
+            assertThat(status(server, page, "Host: other.example", "X-Forwarded-Host: review.example"))
+                    .isEqualTo(403);
+            for (String origin :
+                    List.of("http://review.example", "https://review.example:8443", "https://other.example", "null")) {
+                assertThat(status(server, page, host, "Origin: " + origin))
+                        .as(origin)
+                        .isEqualTo(403);
+            }
+        }
+        for (String url : List.of("review.example", "https://me:secret@review.example", "https://review.example/?a")) {
+            Outputs.Run refused =
+                    Outputs.run(List.of("review", out.toString(), "--serve", "--port", "" + port, "--public-url", url));
+            assertThat(refused.exitCode()).isEqualTo(2);
+            assertThat(refused.err())
+                    .contains("--public-url: ")
+                    .doesNotContain("secret")
+                    .hasLineCount(1);
+        }
+    }
+
+    @Test
+    void anEditAssemblesItsOwnVideoAloneAndGivesTheSameFilesAsAssemblingAll() throws Exception {
+        FlowCutConfig config =
+                new ConfigLoader(Map.of()).load(Optional.empty(), List.of("models.cache=" + folder.resolve("models")));
+        try (Reviewed review = serve()) {
+            review.edit(new Edit.Name("zebra"), SECOND, 2);
+        }
+        try (Storage storage = CorrectedOutput.storage(config, out.toString())) {
+            // Assembling the second video would need its segments.
+            RunManifest run = RunManifest.read("", Files.readAllBytes(out.resolve(OutputNames.RUN)))
+                    .orElseThrow();
+            VideoResult second = new Outcomes(storage.artifacts())
+                    .from(1, run.references().get(1))
+                    .findFirst()
+                    .flatMap(VideoOutcome::result)
+                    .orElseThrow();
+            storage.artifacts().delete(second.segments());
+            try (Reviewed review = serve()) {
+                // The numbers of the second video's annotations, segments and class all change.
+                review.edit(new Edit.Name("ant"), FIRST, 1);
+                review.edit(new Edit.Cut(0, 3), FIRST, 1, 2);
+                review.edit(new Edit.Split(4), FIRST, 2);
+            }
+            assertThatThrownBy(() -> storage.artifacts().read(second.segments()))
+                    .isInstanceOf(FlowCutException.class);
+            String summary = Files.readString(out.resolve(OutputNames.SUMMARY));
+            String report = Files.readString(out.resolve(OutputNames.REPORT));
+
+            Files.delete(out.resolve(OutputNames.REPORT));
+            CorrectedOutput output = new CorrectedOutput(config, out.toString(), storage);
+            try (CorrectedOutput.Writer writer = output.lock()) {
+                writer.publish(output.start(), output.corrections(output.start()), video -> true);
+            }
+            assertThat(out.resolve(OutputNames.SUMMARY))
+                    .as("with the digests of both files")
+                    .hasContent(summary);
+            assertThat(out.resolve(OutputNames.REPORT)).hasContent(report);
         }
     }
 

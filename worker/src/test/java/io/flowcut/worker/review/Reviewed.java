@@ -41,9 +41,15 @@ final class Reviewed implements AutoCloseable {
     /** Starts a server in this process. */
     Reviewed(String out, String... settings) {
         FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of(settings));
-        ReviewServer server = ReviewServer.start(config, out, "127.0.0.1", 0);
+        ReviewServer server = ReviewServer.start(config, out, "127.0.0.1", 0, Optional.empty());
         address = server.address();
         stop = server::close;
+    }
+
+    /** Starts a server in this process, for a proxy to stand before. */
+    static ReviewServer behind(String publicUrl, Path out, int port) {
+        FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
+        return ReviewServer.start(config, out.toString(), "127.0.0.1", port, Optional.of(PublicUrl.parse(publicUrl)));
     }
 
     /** Writes the true labels of two videos with two objects and six frames each. */

@@ -31,8 +31,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The corrections of an output folder, a file in {@code checked/} for each video that has any. They belong to the content of a video: the
@@ -60,6 +62,7 @@ public final class CheckedTracks {
 
     private final Set<String> appliedDigests = new HashSet<>();
     private final Set<String> appliedClasses = new HashSet<>();
+    private @Nullable Function<VideoResult, Optional<VideoResult>> standIn;
     private ClassList classes;
     private ClassList writtenClasses;
 
@@ -325,14 +328,16 @@ public final class CheckedTracks {
      * what was read here.
      */
     public ArtifactRef applyToAll(MatchingConfig matching) {
-        if (stored.isEmpty()) {
+        if (stored.isEmpty() && standIn == null) {
             return found;
         }
         Outcomes outcomes = new Outcomes(store);
         outcomes.labelled(found).forEach(this::recognise);
         return outcomes.replace(found, video -> {
-            if (!has(video.info())) {
-                return Optional.empty();
+            Optional<VideoResult> other = standIn == null ? Optional.empty() : standIn.apply(video);
+            if (other.isPresent() || !has(video.info())) {
+                appliedDigests.add(video.info().digest());
+                return other;
             }
             Corrections corrections = of(video.info());
             Set<Integer> ids = new HashSet<>();
@@ -344,6 +349,11 @@ public final class CheckedTracks {
             appliedDigests.add(video.info().digest());
             return Optional.of(apply(corrections, video, matching, store));
         });
+    }
+
+    /** Makes {@link #applyToAll} take what a function gives for a video in place of applying its corrections. */
+    public void standIn(Function<VideoResult, Optional<VideoResult>> results) {
+        standIn = results;
     }
 
     /** Whether a track that {@link #applyToAll} gave a video is a checked one. */

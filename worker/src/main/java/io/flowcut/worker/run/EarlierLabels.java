@@ -1,0 +1,202 @@
+package io.flowcut.worker.run;
+
+import io.flowcut.activities.dataset.FrameNames;
+import io.flowcut.activities.dataset.Outcomes;
+import io.flowcut.activities.dataset.RunManifest;
+import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.dataset.correction.VisSplice;
+import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.JsonLines;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.dataset.ClassCounts;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoResult;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The published labels of the videos that an edit did not touch. These videos are assembled without their masks, and then get their entries
+ * from the earlier files, which gives the same bytes in a fraction of the time.
+ */
+final class EarlierLabels {
+    private static final List<String> FILES = List.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS);
+
+    private final FileSystem files;
+    private final ArtifactStore store;
+    private final Location root;
+
+    /** With their corrections, by id. Empty where the earlier files cannot be trusted. */
+    private final Map<String, VideoResult> kept = new HashMap<>();
+
+    /** @param found how the videos ended, before any correction */
+    EarlierLabels(
+            Storage storage, Location root, ArtifactRef found, CheckedTracks checked, Predicate<VideoResult> changed) {
+        files = storage.files();
+        store = storage.artifacts();
+        this.root = root;
+        Location manifest = root.resolve(OutputNames.RUN);
+        Optional<RunManifest> run = files.read(manifest)
+                .flatMap(content -> RunManifest.read(manifest.toString(), content))
+                .filter(one -> one.references().size() == 2 && one.digest().equals(digest()));
+        if (run.isEmpty()) {
+            return;
+        }
+        Map<String, VideoResult> before = byId(run.get().references().get(0));
+        Map<String, VideoResult> after = byId(run.get().references().get(1));
+        Map<String, VideoResult> now = byId(found);
+        if (!before.keySet().equals(now.keySet())) {
+            return;
+        }
+        now.forEach((id, video) -> {
+            VideoResult published = after.get(id);
+            if (published != null
+                    && !changed.test(video)
+                    && video.tracks()
+                            .equals(Objects.requireNonNull(before.get(id)).tracks())
+                    && (checked.has(video.info()) || video.tracks().equals(published.tracks()))) {
+                kept.put(id, with(video, published, published.tracks(), published.segments()));
+            }
+        });
+    }
+
+    /** That of the published files; empty where one is missing. */
+    private String digest() {
+        MessageDigest digest = Sha256.begin();
+        for (String name : FILES) {
+            Optional<InputStream> opened = files.open(root.resolve(name));
+            if (opened.isEmpty()) {
+                return "";
+            }
+            try (InputStream in = opened.get()) {
+                in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            } catch (IOException e) {
+                throw FlowCutException.storage(root.resolve(name).toString(), "cannot be read: " + e.getMessage(), e);
+            }
+        }
+        return Sha256.finish(digest);
+    }
+
+    private Map<String, VideoResult> byId(ArtifactRef outcomes) {
+        Map<String, VideoResult> videos = new HashMap<>();
+        try {
+            new Outcomes(store).labelled(outcomes).forEach(video -> videos.put(id(video), video));
+            return videos;
+        } catch (FlowCutException e) {
+            if (e.type() != ErrorType.LOST_ARTIFACT) {
+                throw e;
+            }
+            // The store has forgotten the earlier run, so all videos are written.
+            return Map.of();
+        }
+    }
+
+    private static String id(VideoResult video) {
+        return video.info().source().videoId();
+    }
+
+    private static VideoResult with(VideoResult video, VideoResult counts, ArtifactRef tracks, ArtifactRef segments) {
+        return new VideoResult(
+                video.info(),
+                video.chunks(),
+                tracks,
+                segments,
+                counts.maskCount(),
+                counts.trackCount(),
+                counts.segmentCount(),
+                video.stats(),
+                video.shots(),
+                video.naming());
+    }
+
+    /** Makes corrections give each kept video its counts and no masks. */
+    void leaveOut(CheckedTracks checked) {
+        if (!kept.isEmpty()) {
+            ArtifactRef none = JsonLines.store(store, List.of());
+            checked.standIn(video -> Optional.ofNullable(kept.get(id(video))).map(one -> with(one, one, none, none)));
+        }
+    }
+
+    /** Names that open no kept video. */
+    FrameNames names(FrameNames all) {
+        return video ->
+                kept.containsKey(video.source().videoId()) ? Collections.nCopies(video.frames(), "") : all.of(video);
+    }
+
+    /** Puts the kept videos into the files that were staged without them. */
+    DatasetResult complete(AssembleRequest request, DatasetResult staged) {
+        if (kept.isEmpty()) {
+            return staged;
+        }
+        Outcomes outcomes = new Outcomes(store);
+        ArtifactRef corrected = outcomes.replace(staged.outcomes(), video -> Optional.ofNullable(kept.get(id(video))));
+        List<String> ids = new ArrayList<>();
+        outcomes.labelled(corrected).forEach(video -> ids.add(id(video)));
+        MessageDigest digest = Sha256.begin();
+        Location staging = Location.of(request.output());
+        Map<String, Long> tracks = splice(OutputNames.ANNOTATIONS, staging, ids, digest);
+        splice(OutputNames.SEGMENTS, staging, ids, digest);
+        String labels = Sha256.finish(digest);
+        RunManifest.of(request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
+                .write(store);
+        return new DatasetResult(
+                corrected,
+                labels,
+                staged.videos(),
+                staged.failedVideos(),
+                staged.frames(),
+                staged.masks(),
+                staged.tracks(),
+                staged.segments(),
+                staged.failures(),
+                staged.stats(),
+                staged.warnings(),
+                staged.classes().map(counts -> plus(counts, tracks)));
+    }
+
+    private static ClassCounts plus(ClassCounts counts, Map<String, Long> more) {
+        Map<String, Long> tracks = new LinkedHashMap<>(counts.tracks());
+        more.forEach((name, count) -> tracks.merge(name, count, Long::sum));
+        return new ClassCounts(counts.namedBy(), tracks, counts.leftOut());
+    }
+
+    /** Returns how many annotations of each class were kept. */
+    private Map<String, Long> splice(String name, Location staging, List<String> ids, MessageDigest digest) {
+        Location file = staging.resolve(name);
+        try (FileSystem.Draft draft = files.create(file)) {
+            Map<String, Long> counts;
+            try (InputStream earlier = open(root.resolve(name));
+                    InputStream fresh = open(file)) {
+                counts = VisSplice.write(
+                        earlier, fresh, ids, kept::containsKey, new DigestOutputStream(draft.stream(), digest));
+            }
+            draft.commit();
+            return counts;
+        } catch (IOException e) {
+            throw FlowCutException.storage(root.resolve(name).toString(), "cannot be written: " + e.getMessage(), e);
+        }
+    }
+
+    private InputStream open(Location file) {
+        return files.open(file).orElseThrow(() -> FlowCutException.storage(file.toString(), "missing", null));
+    }
+}
