@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,11 +63,21 @@ final class DatasetFiles {
 
     /** Whether a place may hold such a dataset, and is no output of FlowCut's. */
     static boolean isDataset(FileSystem files, Location place) {
-        return files.stat(place).filter(entry -> !entry.folder()).isPresent()
-                || (Stream.of(OutputNames.SUMMARY, OutputNames.SEGMENTS)
-                                .allMatch(
-                                        name -> files.stat(place.resolve(name)).isEmpty())
-                        && !labelFiles(files, place).isEmpty());
+        if (files.stat(place).filter(entry -> !entry.folder()).isEmpty()) {
+            return !isOutput(files, place) && !labelFiles(files, place).isEmpty();
+        }
+        if (Set.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS).contains(place.name())
+                && isOutput(files, place.parent())) {
+            // Its pseudo-labels would pass for ground truth.
+            throw FlowCutException.badInput(
+                    place.toString(), "is a part of an output of flowcut label; name its folder");
+        }
+        return true;
+    }
+
+    private static boolean isOutput(FileSystem files, Location folder) {
+        return Stream.of(OutputNames.SUMMARY, OutputNames.SEGMENTS)
+                .anyMatch(name -> files.stat(folder.resolve(name)).isPresent());
     }
 
     private static List<Location> labelFiles(FileSystem files, Location place) {

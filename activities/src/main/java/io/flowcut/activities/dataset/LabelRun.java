@@ -131,6 +131,11 @@ public record LabelRun(String labelledBy, Digests digests, Config config, List<S
                 : Optional.empty();
     }
 
+    /** Whether a place may be an output folder, and is not the file of a dataset. Some S3 servers fail for keys below a file. */
+    public static boolean mayBeIn(String uri) {
+        return !uri.matches("(?is).*\\.(json|ya?ml)/?");
+    }
+
     /** Its videos by their ids. */
     public Map<String, SourceVideo> byId() {
         return videos.stream().collect(Collectors.toMap(SourceVideo::videoId, video -> video));

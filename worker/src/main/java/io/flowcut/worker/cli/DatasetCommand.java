@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.AssemblyJob;
@@ -75,7 +76,9 @@ final class DatasetCommand extends BaseCommand {
             Instant started = Instant.now();
             FlowCutConfig settings = config.load(environment());
             for (String source : labels) {
-                PendingCorrections.finish(() -> settings, source, this::note);
+                if (LabelRun.mayBeIn(source)) {
+                    PendingCorrections.finish(() -> settings, source, this::note);
+                }
             }
             Location folder = Location.of(JobOutput.of(out).uri());
             String folderName = folder.name().isEmpty() ? "dataset" : folder.name();

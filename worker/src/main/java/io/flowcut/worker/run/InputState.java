@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.MappingIterator;
+import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
@@ -17,6 +18,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -55,14 +58,33 @@ final class InputState {
         if (request instanceof DatasetRequest labelling) {
             addVideos(labelling.manifest());
         } else if (request instanceof AssemblyRequest assembly) {
-            for (String labels : assembly.labels()) {
-                add(Location.of(labels).resolve(OutputNames.ANNOTATIONS));
-                add(Location.of(labels).resolve(OutputNames.SEGMENTS));
-            }
+            assembly.labels().forEach(this::addLabels);
         } else if (request instanceof TrainingRequest training) {
             digest.text(training.registerAs().orElse(""));
             add(Location.of(training.dataset()).resolve("dataset.json"));
         }
+    }
+
+    /** An output of a labelling, or an annotated dataset. */
+    private void addLabels(String uri) {
+        Location place = Location.of(uri);
+        if (place.name().matches("(?is).*\\.json")) {
+            add(place);
+        } else if (!LabelRun.mayBeIn(uri)) {
+            addAllBelow(place.parent());
+        } else if (state(place.resolve(OutputNames.SEGMENTS)).isEmpty()) {
+            addAllBelow(place);
+        } else {
+            add(place.resolve(OutputNames.ANNOTATIONS));
+            add(place.resolve(OutputNames.SEGMENTS));
+        }
+    }
+
+    private void addAllBelow(Location folder) {
+        SortedMap<String, String> files = new TreeMap<>();
+        storage.files().walk(folder, file -> files.put("/" + file.location().in(folder), state(file)));
+        files.keySet().removeIf(name -> name.contains("/."));
+        files.forEach((name, state) -> digest.text(name).text(state));
     }
 
     private void addVideos(ArtifactRef manifest) {

@@ -2,6 +2,7 @@ package io.flowcut.worker.tracking;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.storage.AnyFiles;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Json;
@@ -434,6 +435,7 @@ public final class RunTracking {
         List<LinkedRun> labels = described
                 .path("labels")
                 .valueStream()
+                .filter(uri -> LabelRun.mayBeIn(uri.asText()))
                 .flatMap(
                         uri -> OutputOutbox.lastRun(
                                 files, Location.of(uri.asText()), Map.of(OutputOutbox.COMMAND_TAG, "flowcut label"))

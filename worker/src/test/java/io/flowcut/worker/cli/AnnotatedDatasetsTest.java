@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.testing.S3Server;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -162,6 +164,51 @@ class AnnotatedDatasetsTest extends CommandTest {
         assertThat(json("training/training.json").get("rounds")).hasSize(2);
     }
 
+    @Test
+    @Tag("slow")
+    void datasetsInS3GiveTheSameSegments() throws Exception {
+        writeYolo();
+        writeCoco();
+        writeVis();
+        List<String> datasets = List.of("yolo", "coco/annotations/instances_train2017.json", "vis");
+        List<Path> files;
+        try (Stream<Path> all = Files.walk(folder)) {
+            files = all.filter(Files::isRegularFile).toList();
+        }
+        succeed(Stream.concat(
+                        Stream.of("dataset", "assemble", "--out", path("local")),
+                        datasets.stream().map(this::path))
+                .toArray(String[]::new));
+
+        try (S3Server server = new S3Server(folder.resolve("s3"))) {
+            for (Path file : files) {
+                Path copy = server.file(folder.relativize(file).toString());
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy);
+            }
+            Stream<String> command = Stream.of(
+                    "dataset",
+                    "assemble",
+                    "--out",
+                    path("remote"),
+                    "--set",
+                    "storage.endpoint=" + server.endpoint(),
+                    "--set",
+                    "storage.pathStyle=true",
+                    "--set",
+                    "storage.scratch=" + path("scratch"));
+            succeed(Stream.concat(command, datasets.stream().map(name -> "s3://" + S3Server.BUCKET + "/" + name))
+                    .toArray(String[]::new));
+        }
+
+        assertThat(json("remote/train.json").get("annotations"))
+                .hasSize(6)
+                .isEqualTo(json("local/train.json").get("annotations"));
+        assertThat(folder.resolve("remote/videos.jsonl"))
+                .content()
+                .contains("s3://" + S3Server.BUCKET + "/yolo/images/val/a.jpg");
+    }
+
     private String refusal(String dataset) {
         err.getBuffer().setLength(0);
         assertThat(run("dataset", "assemble", path(dataset), "--out", path("dataset"), "--quiet"))
@@ -180,6 +227,10 @@ class AnnotatedDatasetsTest extends CommandTest {
         text("turned/coco.json", """
                 {"images": [{"id": 1, "file_name": "c.png", "width": 48, "height": 64}], "annotations": [{"image_id": 1, "segmentation": [[0, 0, 30, 0, 0, 30]]}]}""");
 
+        text("own/run.json", "{}");
+        text("own/annotations.json", "{}");
+
+        assertThat(refusal("own/annotations.json")).contains("name its folder");
         assertThat(refusal("boxes")).contains("boxes: has no masks", "flowcut label --prompts");
         assertThat(refusal("tracks")).contains("holds MOTChallenge text", "flowcut label --prompts");
         assertThat(refusal("alone")).contains("its images were not found", "a.txt");

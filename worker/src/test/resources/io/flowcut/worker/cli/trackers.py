@@ -48,11 +48,17 @@ def score(kind: str) -> dict[str, dict[str, float]]:
             masks = masks_of(video, frame)
             assert list(tracks) == list(masks), (kind, video, frame)
             for shape, mask in zip(shapes, masks.values(), strict=True):
-                assert (shape == box_of(mask) + [1, 1, 0, 0] if kind == "mot" else rle.decode(shape) == mask).all()
+                assert (
+                    shape == np.add(box_of(mask), [1, 1, 0, 0]) if kind == "mot" else rle.decode(shape) == mask
+                ).all()
         sequences[video] = dataset.get_preprocessed_seq_data(raw, "pedestrian")
         assert sequences[video]["num_tracker_dets"] > 0
     found: dict[str, dict[str, float]] = {name: {} for name in [*videos, "all"]}
-    for metric, names in (HOTA(), "HOTA DetA AssA"), (CLEAR(QUIET), "MOTA CLR_Re CLR_Pr IDSW"), (Identity(QUIET), "IDF1"):
+    for metric, names in (
+        (HOTA(), "HOTA DetA AssA"),
+        (CLEAR(QUIET), "MOTA CLR_Re CLR_Pr IDSW"),
+        (Identity(QUIET), "IDF1"),
+    ):
         results = {video: metric.eval_sequence(data) for video, data in sequences.items()}
         for video, result in (results | {"all": metric.combine_sequences(results)}).items():
             found[video] |= {name: float(np.mean(result[name])) for name in names.split()}
