@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.dataset.Estimate;
 import io.flowcut.activities.dataset.LabelFiles;
 import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.dataset.LabelRun.SourceVideo;
@@ -15,10 +16,12 @@ import io.flowcut.activities.dataset.export.DoubtfulTracks;
 import io.flowcut.activities.dataset.export.DoubtfulTracks.Doubt;
 import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.activities.storage.Location;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.review.PublicUrl;
 import io.flowcut.worker.review.ReviewServer;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.worker.run.StopSignal;
+import io.flowcut.worker.tracking.RunTracking;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,7 +113,9 @@ final class ReviewCommand extends BaseCommand {
         if (proxy.isPresent() && port == 0) {
             throw misused("--public-url needs the --port that the proxy forwards to");
         }
-        try (ReviewServer server = ReviewServer.start(config.load(environment()), labels, host, port, proxy)) {
+        FlowCutConfig settings = config.load(environment());
+        Optional<Estimate> estimate;
+        try (ReviewServer server = ReviewServer.start(settings, labels, host, port, proxy)) {
             StopSignal stop = new StopSignal();
             new Signals(
                             stop,
@@ -127,7 +132,18 @@ final class ReviewCommand extends BaseCommand {
             terminal().out().println(server.address());
             terminal().out().flush();
             stop.await();
+            estimate = server.estimate();
+            if (server.unfinished() > 0) {
+                note("marked objects that wait for propagation: " + server.unfinished()
+                        + "; the next review of this folder goes on with them");
+            }
         }
+        estimate.ifPresent(one -> {
+            note(one.text());
+            new RunTracking(environment())
+                    .record(Location.of(labels), settings.storage(), one)
+                    .ifPresent(this::note);
+        });
         return ExitCode.DONE;
     }
 

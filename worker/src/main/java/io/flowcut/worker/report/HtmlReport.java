@@ -116,7 +116,8 @@ public final class HtmlReport {
             throws IOException {
         String template = resource("report.html")
                 .replace("@@CSS@@", resource("player.css") + resource("report.css"))
-                .replace("@@SCRIPT@@", script("dom.js", "masks.js", "timeline.js", "player.js", "report.js"));
+                .replace(
+                        "@@SCRIPT@@", script("dom.js", "masks.js", "zoom.js", "timeline.js", "player.js", "report.js"));
         int data = template.indexOf("@@DATA@@");
         writer.write(template, 0, data);
         JsonGenerator out = json.getFactory().createGenerator(writer);
@@ -138,6 +139,9 @@ public final class HtmlReport {
         out.writeStartObject();
         out.writeFieldName("summary");
         json.writeValue(out, summary.listing(MAX_LISTED));
+        if (summary.estimate() != null) {
+            out.writeStringField("estimate", summary.estimate().text());
+        }
         // Labels in S3 have no folder here that could be exported.
         if (Files.exists(folder.resolve(OutputNames.ANNOTATIONS))) {
             out.writeStringField("folder", folder.toAbsolutePath().normalize().toString());

@@ -2,12 +2,14 @@ package io.flowcut.worker.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import io.flowcut.activities.dataset.Estimate;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.Footage;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param seconds wall-clock time of this run
  * @param framesPerSecond labelled frames over {@code seconds}; frames of reused steps count too
  * @param classes what named the tracks, and how many each class has; null where they were not named
+ * @param estimate from the verdicts on a random sample in a review; null without any
  * @param steps what each step did over all videos, in the order of the pipeline, and last {@code other}, the rest of {@code seconds}
  * @param gpu what it took of the workers that poll the GPU queue
  * @param models the models that the labels were computed with; empty where no step uses one
@@ -47,6 +50,7 @@ public record RunSummary(
         double framesPerSecond,
         Counts counts,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ClassCounts classes,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Estimate estimate,
         Digests digests,
         List<Model> models,
         List<Step> steps,
@@ -94,6 +98,7 @@ public record RunSummary(
                 framesPerSecond,
                 counts,
                 classes,
+                estimate,
                 digests,
                 models,
                 steps,
@@ -151,6 +156,7 @@ public record RunSummary(
      * @param shots the first frame of each shot
      * @param footage what is labelled of it, and what was detected
      * @param ignored the pixels that the user left out by a region or by areas to ignore; null where there are none
+     * @param complete the frames in which a person says that no object is missing
      */
     public record Video(
             String videoId,
@@ -168,6 +174,8 @@ public record RunSummary(
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Rle ignored,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<FrameRange> complete,
 
             List<String> warnings) {
         public Video {

@@ -3,11 +3,11 @@ package io.flowcut.worker.review;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.flowcut.activities.dataset.correction.TrackEdits;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +27,8 @@ record Edit(Action action, List<Target> targets) {
         @JsonSubTypes.Type(value = Join.class, name = "join"),
         @JsonSubTypes.Type(value = Split.class, name = "split"),
         @JsonSubTypes.Type(value = Cut.class, name = "cut"),
-        @JsonSubTypes.Type(value = Draw.class, name = "draw")
+        @JsonSubTypes.Type(value = Swap.class, name = "swap"),
+        @JsonSubTypes.Type(value = Complete.class, name = "complete")
     })
     sealed interface Action {
         /** Does it to the tracks of one video. */
@@ -38,9 +39,9 @@ record Edit(Action action, List<Target> targets) {
      * What actions need besides tracks.
      *
      * @param classes those that the labels have
-     * @param drawn gives the masks of a propagation in this video
+     * @param labelled the frames of this video that have labels
      */
-    record Context(List<String> classes, Function<String, Map<Integer, Rle>> drawn) {}
+    record Context(List<String> classes, LabelledFrames labelled) {}
 
     record Accept() implements Action {
         @Override
@@ -60,12 +61,17 @@ record Edit(Action action, List<Target> targets) {
     record Name(String name) implements Action {
         @Override
         public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
+            String category = among(context.classes(), name);
+            tracks.forEach(track -> edits.name(track, category));
+        }
+
+        /** A name as the labels spell it. */
+        static String among(List<String> classes, String name) {
             String given = name.strip();
-            String category = Stream.concat(Stream.of(ClassNames.NONE), context.classes().stream())
+            return Stream.concat(Stream.of(ClassNames.NONE), classes.stream())
                     .filter(given::equalsIgnoreCase)
                     .findFirst()
                     .orElseGet(() -> ClassNames.check(List.of(given), "name").get(0));
-            tracks.forEach(track -> edits.name(track, category));
         }
     }
 
@@ -90,16 +96,23 @@ record Edit(Action action, List<Target> targets) {
         }
     }
 
-    /** Gives a track the masks of a propagation; without a track they are a new one. */
-    record Draw(String propagation) implements Action {
+    record Swap(int frame) implements Action {
         @Override
         public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
-            Map<Integer, Rle> masks = context.drawn().apply(propagation);
-            if (tracks.isEmpty()) {
-                edits.add(masks);
-            } else {
-                edits.mend(tracks.get(0), masks);
+            edits.swap(tracks, frame);
+        }
+    }
+
+    /** Says that no object is missing in some frames, or takes that back. */
+    record Complete(int first, int end, boolean complete) implements Action {
+        @Override
+        public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
+            int from = Math.max(first, context.labelled().first());
+            int to = Math.min(end, context.labelled().end());
+            if (from >= to) {
+                throw FlowCutException.badInput("the marked range", "it has no labelled frame");
             }
+            edits.mark(new FrameRange(from, to), complete);
         }
     }
 }

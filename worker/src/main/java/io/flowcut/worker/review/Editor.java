@@ -1,6 +1,5 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.dataset.correction.TrackEdits;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.workflows.error.FlowCutException;
@@ -17,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -27,23 +28,22 @@ final class Editor {
 
     private final OpenLabels labels;
     private final Publisher publisher;
-    private final ClickTool clicks;
+
     private final Map<Long, List<Change>> history = new LinkedHashMap<>();
     private long steps;
 
     /**
-     * @param before the corrections as JSON
+     * @param before the {@link OpenLabels.Checked} as JSON
      * @param after the revision that the step left
      */
     private record Change(String video, byte[] before, String after) {}
 
     /** One video's part of a step. */
-    private record Part(String video, String revision, Function<OpenVideo, Corrections> corrections) {}
+    private record Part(String video, String revision, Function<OpenVideo, OpenLabels.Checked> checked) {}
 
-    Editor(OpenLabels labels, Publisher publisher, ClickTool clicks) {
+    Editor(OpenLabels labels, Publisher publisher) {
         this.labels = labels;
         this.publisher = publisher;
-        this.clicks = clicks;
     }
 
     /**
@@ -56,6 +56,24 @@ final class Editor {
         synchronized (labels) {
             return step(() -> parts(edit));
         }
+    }
+
+    /** Saves an edit of a video as it is now, and returns the number by which it is undone. */
+    long apply(String video, Consumer<TrackEdits> edit) {
+        synchronized (labels) {
+            return step(() -> List.of(part(video, labels.card(video).revision(), (edits, open) -> edit.accept(edits))));
+        }
+    }
+
+    private static Part part(String id, String revision, BiConsumer<TrackEdits, OpenVideo> edit) {
+        return new Part(id, revision, video -> {
+            TrackEdits edits = new TrackEdits(
+                    video.found(),
+                    video.checked().corrections(),
+                    video.checked().complete());
+            edit.accept(edits, video);
+            return new OpenLabels.Checked(edits.corrections(), edits.complete());
+        });
     }
 
     private List<Part> parts(Edit edit) {
@@ -74,12 +92,15 @@ final class Editor {
             if (!first) {
                 continue;
             }
-            parts.add(new Part(target.video(), target.revision(), video -> {
-                TrackEdits edits = new TrackEdits(video.found(), video.corrections());
-                Edit.Context context = new Edit.Context(labels.classes(), id -> clicks.masks(id, video.info()));
-                edit.action().apply(edits, List.copyOf(tracks), context);
-                return edits.corrections();
-            }));
+            parts.add(part(
+                    target.video(),
+                    target.revision(),
+                    (edits, video) -> edit.action()
+                            .apply(
+                                    edits,
+                                    List.copyOf(tracks),
+                                    new Edit.Context(
+                                            labels.classes(), video.info().labelled()))));
         }
         return parts;
     }
@@ -94,7 +115,7 @@ final class Editor {
             List<Change> changes = Optional.ofNullable(history.get(step))
                     .orElseThrow(() -> new Conflict("This edit is too old, or was too large, to be undone."));
             long undoing = step(() -> changes.stream()
-                    .map(change -> new Part(change.video(), change.after(), video -> corrections(change.before())))
+                    .map(change -> new Part(change.video(), change.after(), video -> checked(change.before())))
                     .toList());
             history.remove(step);
             return undoing;
@@ -112,12 +133,12 @@ final class Editor {
                 }
             }
             // All are edited as the person saw them, since saving one part of a video may change the others.
-            Map<VideoInfo, Corrections> edited = new LinkedHashMap<>();
+            Map<VideoInfo, OpenLabels.Checked> edited = new LinkedHashMap<>();
             Map<String, byte[]> before = new LinkedHashMap<>();
             for (Part part : parts) {
                 OpenVideo video = labels.video(part.video());
-                edited.put(video.info(), part.corrections().apply(video));
-                before.put(part.video(), Json.bytes(video.corrections()));
+                edited.put(video.info(), part.checked().apply(video));
+                before.put(part.video(), Json.bytes(video.checked()));
             }
             edited.keySet().forEach(publisher::willEdit);
             labels.save(edited);
@@ -145,9 +166,9 @@ final class Editor {
         return step.stream().mapToLong(change -> change.before().length).sum();
     }
 
-    private static Corrections corrections(byte[] json) {
+    private static OpenLabels.Checked checked(byte[] json) {
         try {
-            return Json.COMPACT.readValue(json, Corrections.class);
+            return Json.COMPACT.readValue(json, OpenLabels.Checked.class);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

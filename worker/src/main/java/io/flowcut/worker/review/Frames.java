@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /** The frames of the videos under review, at a size for the screen. Decoders stay open between requests, since a seek is slow. Thread-safe. */
 final class Frames implements AutoCloseable {
     /** Longer side of a frame, in pixels. */
-    private static final int LONGEST = 1280;
+    static final int LONGEST = 1280;
 
     private static final long RECENT_BYTES = 96L << 20;
 

@@ -5,13 +5,17 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.dataset.correction.CompleteFrames;
 import io.flowcut.activities.dataset.correction.Corrections;
+import io.flowcut.activities.dataset.correction.Sample;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.LinkedHashMap;
@@ -53,10 +57,18 @@ final class OpenLabels {
             CorrectedOutput.Start start,
             Map<String, VideoResult> videos,
             CheckedTracks checked,
+            CompleteFrames complete,
             List<String> classes,
             long since,
             Map<String, Versioned> cards,
-            Set<String> unread) {}
+            Set<String> unread) {
+        Checked of(VideoInfo video) {
+            return new Checked(checked.of(video), complete.of(video));
+        }
+    }
+
+    /** What people said about a video. */
+    record Checked(Corrections corrections, List<FrameRange> complete) {}
 
     private record Versioned(VideoCard card, long version) {}
 
@@ -98,6 +110,7 @@ final class OpenLabels {
                 start,
                 videos,
                 output.corrections(start),
+                new CompleteFrames(storage.files(), output.root(), storage.artifacts()),
                 classes,
                 version,
                 new LinkedHashMap<>(),
@@ -133,16 +146,16 @@ final class OpenLabels {
     boolean readNext() {
         Loaded reading;
         VideoResult video;
-        Corrections corrections;
+        Checked checked;
         synchronized (this) {
             reading = loaded;
             if (reading.unread().isEmpty()) {
                 return false;
             }
             video = result(reading.unread().iterator().next());
-            corrections = reading.checked().of(video.info());
+            checked = reading.of(video.info());
         }
-        VideoCard card = VideoCard.of(read(video, corrections));
+        VideoCard card = VideoCard.of(read(video, checked));
         synchronized (this) {
             if (reading.unread().remove(card.id())) {
                 reading.cards().put(card.id(), new Versioned(card, ++version));
@@ -166,7 +179,26 @@ final class OpenLabels {
 
     synchronized OpenVideo video(String id) {
         VideoResult video = result(id);
-        return open.get(id, key -> read(video, loaded.checked().of(video.info())));
+        return open.get(id, key -> read(video, loaded.of(video.info())));
+    }
+
+    synchronized Optional<LabelledFrames> labelled(String id) {
+        return Optional.ofNullable(loaded.videos().get(id))
+                .map(video -> video.info().labelled());
+    }
+
+    /** As {@link Sample} knows the tracks that were found. */
+    synchronized String labelling() {
+        return Sample.labelling(loaded.videos().values());
+    }
+
+    synchronized Optional<Sample> sample() {
+        return Sample.read(storage.files(), output.root(), loaded.videos().values());
+    }
+
+    synchronized void save(Sample sample) {
+        sample.write(storage.files(), output.root());
+        loaded.stamps().watch(Stamps.Part.CORRECTIONS);
     }
 
     private VideoResult result(String id) {
@@ -174,9 +206,9 @@ final class OpenLabels {
                 .orElseThrow(() -> FlowCutException.badInput(id, "the labels have no such video"));
     }
 
-    private OpenVideo read(VideoResult video, Corrections corrections) {
+    private OpenVideo read(VideoResult video, Checked checked) {
         List<Track> found = VideoTracks.read(storage.artifacts(), video).tracks();
-        return OpenVideo.of(video, found, corrections, storage.artifacts());
+        return OpenVideo.of(video, found, checked, storage.artifacts());
     }
 
     /**
@@ -184,13 +216,16 @@ final class OpenLabels {
      *
      * @param edited no two are copies
      */
-    synchronized void save(Map<VideoInfo, Corrections> edited) {
+    synchronized void save(Map<VideoInfo, Checked> edited) {
         CheckedTracks checked = loaded.checked();
         keys.keep(classes());
         // If the writing fails, the folder is read again: what was put must not be written with a later edit.
         loaded.stamps().distrust(Stamps.Part.CORRECTIONS);
-        checked.put(edited);
+        Map<VideoInfo, Corrections> corrections = new LinkedHashMap<>();
+        edited.forEach((video, one) -> corrections.put(video, one.corrections()));
+        checked.put(corrections);
         checked.write();
+        edited.forEach((video, one) -> loaded.complete().put(video, one.complete()));
         Set<String> digests = edited.keySet().stream().map(VideoInfo::digest).collect(Collectors.toSet());
         loaded.videos().forEach((id, video) -> {
             if (digests.contains(video.info().digest())) {
@@ -198,7 +233,7 @@ final class OpenLabels {
                         .computeIfPresent(
                                 id,
                                 (key, before) -> OpenVideo.of(
-                                        video, before.found(), checked.of(video.info()), storage.artifacts()));
+                                        video, before.found(), loaded.of(video.info()), storage.artifacts()));
                 note(video(id));
             }
         });

@@ -22,21 +22,29 @@ import java.util.List;
 record OpenVideo(
         VideoResult result,
         List<Track> found,
-        Corrections corrections,
+        OpenLabels.Checked checked,
         List<Track> tracks,
         String revision,
-        VideoSection section) {
-    /** Longer side of a frame in the player, in pixels. */
-    private static final int SIDE = 960;
+        VideoSection section,
+        List<Suspects.Suspect> suspects) {
 
-    static OpenVideo of(VideoResult result, List<Track> found, Corrections corrections, ArtifactStore store) {
+    static OpenVideo of(VideoResult result, List<Track> found, OpenLabels.Checked checked, ArtifactStore store) {
+        Corrections corrections = checked.corrections();
         List<Track> tracks = corrections.apply(found);
         String revision = new Sha256()
                 .text(result.tracks().sha256())
-                .bytes(Json.bytes(corrections))
+                .bytes(Json.bytes(checked))
                 .hex();
-        VideoSection section = new VideoSection(result, tracks, corrections, View.of(result.info(), store), SIDE);
-        return new OpenVideo(result, found, corrections, tracks, revision, section);
+        VideoSection section =
+                new VideoSection(result, tracks, corrections, View.of(result.info(), store), Frames.LONGEST);
+        return new OpenVideo(
+                result,
+                found,
+                checked,
+                tracks,
+                revision,
+                section,
+                Suspects.of(Suspects.Scene.of(result), tracks, checked.complete()));
     }
 
     VideoInfo info() {

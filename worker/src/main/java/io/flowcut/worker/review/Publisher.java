@@ -26,6 +26,8 @@ final class Publisher implements AutoCloseable {
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
 
+    private static final String NO_VIDEO = "";
+
     private static final Logger log = LoggerFactory.getLogger(Publisher.class);
 
     private final CorrectedOutput output;
@@ -94,6 +96,12 @@ final class Publisher implements AutoCloseable {
         journal(Objects.requireNonNull(writer));
         edited.add(video.digest());
         lastEdit = Instant.now();
+    }
+
+    /** Notes that the sample is about to change, whose estimate is in the summary; called after {@link #enter}. */
+    void willJudge() {
+        journal(Objects.requireNonNull(writer));
+        edited.add(NO_VIDEO);
     }
 
     @SuppressWarnings(

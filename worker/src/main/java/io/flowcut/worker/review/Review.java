@@ -1,11 +1,15 @@
 package io.flowcut.worker.review;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flowcut.activities.dataset.Estimate;
+import io.flowcut.activities.dataset.correction.Sample;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.models.objectness.ShippedEncoder;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.storage.Content;
 import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -14,6 +18,8 @@ import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -24,6 +30,7 @@ final class Review implements AutoCloseable {
 
     private final Quiet requests = new Quiet();
     private final Quiet edits = new Quiet();
+    private final Quiet clicking = new Quiet();
     private final double minSimilarity;
     private final OpenLabels labels;
     private final ModelRuntime runtime;
@@ -33,6 +40,8 @@ final class Review implements AutoCloseable {
     private final Similarity similarity;
     private final ClickTool clicks;
     private final Editor editor;
+    private final Propagations propagations;
+    private final Sampler sampler;
 
     record Since(long since) {}
 
@@ -50,9 +59,13 @@ final class Review implements AutoCloseable {
 
     record Ask(ClickTool.Prompt prompt, boolean quick) {}
 
-    record Propagate(ClickTool.Prompt prompt, int first, int end) {}
+    record Stop(String id, boolean keep) {}
 
-    record Next(String video, String propagation) {}
+    record Queued(String id) {}
+
+    record Nothing() {}
+
+    record Sampled(Optional<Sampler.Shown> sample) {}
 
     /**
      * @param pending whether the labels lack saved edits
@@ -61,15 +74,14 @@ final class Review implements AutoCloseable {
     record State(
             String name,
             OpenLabels.Changes changes,
+            List<Propagations.Status> queue,
             boolean pending,
             List<String> problems,
             double minSimilarity,
             long step) {}
 
     /** @param runs the mask as the player takes it; empty where there is none */
-    record Mask(int[] runs, boolean rough) {}
-
-    record Propagated(int frame, int[] runs, int remaining) {}
+    record Mask(String id, int[] runs, boolean rough) {}
 
     /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
     Review(FlowCutConfig config, String out, Storage storage) {
@@ -81,8 +93,12 @@ final class Review implements AutoCloseable {
         frames = new Frames(storage);
         publisher = new Publisher(output, labels, edits);
         similarity = new Similarity(labels, storage.artifacts(), frames, new ShippedEncoder(runtime), requests);
-        clicks = new ClickTool(runtime, config.pipeline().outline(), storage.artifacts(), frames);
-        editor = new Editor(labels, publisher, clicks);
+        Sams sams = new Sams(runtime, config.pipeline().outline(), storage.artifacts(), frames);
+        clicks = new ClickTool(sams);
+        editor = new Editor(labels, publisher);
+        sampler = new Sampler(labels, publisher);
+        Location queue = output.root().resolve(OutputNames.REVIEW).resolve("queue");
+        propagations = new Propagations(storage.files(), queue, labels, editor, sams, clicking, requests);
         reader = new Chore("tracks", "the tracks cannot be read", this::readAll);
         reader.start();
     }
@@ -105,9 +121,19 @@ final class Review implements AutoCloseable {
 
     private State state(long since, long step, List<String> problems) {
         List<String> all = new ArrayList<>(problems);
-        Stream.of(reader.problem(), publisher.problem(), similarity.problem())
+        Stream.of(reader.problem(), publisher.problem(), similarity.problem(), propagations.problem())
                 .forEach(problem -> problem.ifPresent(all::add));
-        return new State(labels.start().name(), labels.after(since), publisher.isPending(), all, minSimilarity, step);
+        // An object is saved under this monitor, so the page learns of its track and of its end together.
+        synchronized (labels) {
+            return new State(
+                    labels.start().name(),
+                    labels.after(since),
+                    propagations.statuses(),
+                    publisher.isPending(),
+                    all,
+                    minSimilarity,
+                    step);
+        }
     }
 
     Content video(Video request) {
@@ -116,6 +142,8 @@ final class Review implements AutoCloseable {
             try (JsonGenerator json = Json.COMPACT.createGenerator(out)) {
                 json.writeStartObject();
                 json.writeStringField("revision", video.revision());
+                json.writePOJOField("complete", video.checked().complete());
+                json.writePOJOField("suspects", video.suspects());
                 video.section().writeFacts(json);
                 json.writeEndObject();
             }
@@ -163,21 +191,45 @@ final class Review implements AutoCloseable {
 
     Mask mask(Ask request) {
         OpenVideo video = labels.video(request.prompt().video());
-        return urgently(() -> clicks.mask(video, request.prompt(), request.quick()))
-                .map(answer -> new Mask(video.section().runs(answer.mask()), answer.rough()))
-                .orElse(new Mask(new int[0], false));
+        return clicking.during(() -> urgently(() -> clicks.mask(video, request.prompt(), request.quick())))
+                .map(answer -> new Mask(answer.id(), video.section().runs(answer.mask()), answer.rough()))
+                .orElse(new Mask("", new int[0], false));
     }
 
-    Next propagate(Propagate request) {
-        OpenVideo video = labels.video(request.prompt().video());
-        String id = urgently(() -> clicks.begin(video, request.prompt(), request.first(), request.end()));
-        return new Next(request.prompt().video(), id);
-    }
-
-    Propagated next(Next request) {
+    Queued propagate(Marked.Request request) {
         OpenVideo video = labels.video(request.video());
-        ClickTool.Step step = urgently(() -> clicks.next(request.propagation(), video.info()));
-        return new Propagated(step.frame(), video.section().runs(step.mask()), step.remaining());
+        ClickTool.Answer answer = clicks.find(request.answer(), video.info());
+        return new Queued(propagations.add(Marked.of(request, video, answer.frame(), labels.classes()), answer.mask()));
+    }
+
+    Queued stop(Stop request) {
+        propagations.stop(request.id(), request.keep());
+        return new Queued(request.id());
+    }
+
+    Sampled sample(Nothing request) {
+        return new Sampled(sampler.shown());
+    }
+
+    Sampled draw(Nothing request) {
+        sampler.draw(new Random());
+        return sample(request);
+    }
+
+    Sampled judge(Sampler.Verdict verdict) {
+        return urgently(() -> {
+            sampler.judge(verdict);
+            return new Sampled(sampler.shown());
+        });
+    }
+
+    /** How many marked objects are not saved yet. */
+    long unfinished() {
+        return propagations.unfinished();
+    }
+
+    Optional<Estimate> estimate() {
+        return labels.sample().flatMap(Sample::estimate);
     }
 
     /** Keeps both the embeddings and the writing of the labels waiting. */
@@ -193,6 +245,7 @@ final class Review implements AutoCloseable {
                 clicks;
                 publisher) {
             reader.close();
+            propagations.close();
             similarity.close();
         }
     }

@@ -1,5 +1,6 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.dataset.Estimate;
 import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -94,6 +95,16 @@ public final class ReviewServer implements AutoCloseable {
     /** The address of the page, with the token. */
     public URI address() {
         return address;
+    }
+
+    /** How many marked objects wait for the next review. */
+    public long unfinished() {
+        return review.unfinished();
+    }
+
+    /** From the verdicts on the random sample, if there are any. */
+    public Optional<Estimate> estimate() {
+        return review.estimate();
     }
 
     /** Whether only this machine can reach it. */

@@ -66,20 +66,27 @@ final class Routes extends Handler.Abstract {
 
     Routes(Guard guard, Review review) {
         this.guard = guard;
-        routes = Map.of(
-                "GET api/state", new Route<>(Review.Since.class, review::state),
-                "GET api/video", new Route<>(Review.Video.class, review::video),
-                "GET api/frame", new Route<>(Review.Frame.class, review::frame),
-                "GET api/thumbnail",
-                        new Route<>(
-                                Review.Tile.class,
-                                tile -> new Reply(HttpStatus.OK_200, "image/jpeg", review.thumbnail(tile), true)),
-                "POST api/similar", new Route<>(Review.Examples.class, review::similar),
-                "POST api/edit", new Route<>(Review.Save.class, review::save),
-                "POST api/undo", new Route<>(Review.Undo.class, review::undo),
-                "POST api/mask", new Route<>(Review.Ask.class, review::mask),
-                "POST api/propagate", new Route<>(Review.Propagate.class, review::propagate),
-                "POST api/next", new Route<>(Review.Next.class, review::next));
+        routes = Map.ofEntries(
+                route("GET api/state", Review.Since.class, review::state),
+                route("GET api/video", Review.Video.class, review::video),
+                route("GET api/frame", Review.Frame.class, review::frame),
+                route(
+                        "GET api/thumbnail",
+                        Review.Tile.class,
+                        tile -> new Reply(HttpStatus.OK_200, "image/jpeg", review.thumbnail(tile), true)),
+                route("GET api/sample", Review.Nothing.class, review::sample),
+                route("POST api/similar", Review.Examples.class, review::similar),
+                route("POST api/edit", Review.Save.class, review::save),
+                route("POST api/undo", Review.Undo.class, review::undo),
+                route("POST api/mask", Review.Ask.class, review::mask),
+                route("POST api/propagate", Marked.Request.class, review::propagate),
+                route("POST api/stop", Review.Stop.class, review::stop),
+                route("POST api/draw", Review.Nothing.class, review::draw),
+                route("POST api/judge", Sampler.Verdict.class, review::judge));
+    }
+
+    private static <T> Map.Entry<String, Route<?>> route(String request, Class<T> type, Function<T, Object> answer) {
+        return Map.entry(request, new Route<>(type, answer));
     }
 
     @Override

@@ -1,49 +1,81 @@
 package io.flowcut.worker.review;
 
 import io.flowcut.activities.image.PictureEncoder;
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.models.encoder.ObjectCrop;
 
-/** A track's tile in the gallery: the object with its boundary, in dimmed surroundings. */
+/** A track's tile in the gallery: the object with its boundary, and enough of its surroundings to tell it from a piece of something else. */
 final class Thumbnail {
-    private static final int SIDE = ObjectCrop.SIDE;
+    private static final int SIDE = 224;
     private static final byte[] BOUNDARY = {(byte) 255, (byte) 214, 10};
 
     /** Width of the boundary, in pixels. It lies outside the mask, so that a thin object stays visible. */
     private static final int WIDTH = 2;
 
-    private static final float SURROUNDINGS = 0.55f;
+    /** At each side of the object, this share of its longer side is shown, and this share of the frame's. */
+    private static final double MARGIN = 0.08;
+
+    private static final double FRAME_MARGIN = 0.04;
+
+    /** How bright the surroundings stay. */
+    private static final float SURROUNDINGS = 0.8f;
 
     private Thumbnail() {}
 
     static byte[] jpeg(RgbImage frame, Rle mask) {
-        ObjectCrop crop = ObjectCrop.of(frame, mask);
-        byte[] pixels = crop.image().pixels();
-        for (int y = 0; y < SIDE; y++) {
-            for (int x = 0; x < SIDE; x++) {
-                if (isInside(crop, x, y)) {
-                    continue;
-                }
-                boolean boundary = isNear(crop, x, y);
-                for (int c = 0, at = 3 * (y * SIDE + x); c < 3; c++, at++) {
-                    pixels[at] = boundary ? BOUNDARY[c] : (byte) (SURROUNDINGS * (pixels[at] & 0xff));
+        Rle fitted = mask.resized(frame.width(), frame.height());
+        Box whole = new Box(0, 0, frame.width(), frame.height());
+        Box square = around(fitted.box(), whole);
+        Box shown = square.within(whole);
+        // A square that is larger than the frame has black bars.
+        double scale = (double) SIDE / square.width();
+        int width = Math.max(1, Math.min(SIDE, (int) Math.round(scale * shown.width())));
+        int height = Math.max(1, Math.min(SIDE, (int) Math.round(scale * shown.height())));
+        Box place = new Box((SIDE - width) / 2, (SIDE - height) / 2, width, height);
+        byte[] image = PlaneFilter.pixels(frame.cut(shown), width, height);
+        byte[] inside = Rle.encode(fitted.decode().cut(shown))
+                .resized(width, height)
+                .placed(place.left(), place.top(), SIDE, SIDE)
+                .decode()
+                .pixels();
+        byte[] pixels = new byte[3 * SIDE * SIDE];
+        for (int y = place.top(), from = 0; y < place.bottom(); y++) {
+            for (int x = place.left(); x < place.right(); x++) {
+                boolean object = isInside(inside, x, y);
+                boolean boundary = !object && isNear(inside, x, y);
+                for (int c = 0; c < 3; c++, from++) {
+                    pixels[3 * (y * SIDE + x) + c] =
+                            boundary ? BOUNDARY[c] : (byte) ((object ? 1 : SURROUNDINGS) * (image[from] & 0xff));
                 }
             }
         }
-        return PictureEncoder.jpeg(crop.image(), SIDE, SIDE);
+        return PictureEncoder.jpeg(new RgbImage(SIDE, SIDE, pixels), SIDE, SIDE);
     }
 
-    private static boolean isNear(ObjectCrop crop, int x, int y) {
+    /** At the border of the frame it is moved, not cut. */
+    private static Box around(Box object, Box frame) {
+        int longer = Math.max(frame.width(), frame.height());
+        double margin = MARGIN * Math.max(object.width(), object.height()) + FRAME_MARGIN * longer;
+        int side = Math.min(longer, Math.max(object.width(), object.height()) + 2 * (int) Math.ceil(margin));
+        return new Box(
+                Math.max(0, Math.min(frame.width() - side, (object.left() + object.right() - side) / 2)),
+                Math.max(0, Math.min(frame.height() - side, (object.top() + object.bottom() - side) / 2)),
+                side,
+                side);
+    }
+
+    private static boolean isNear(byte[] mask, int x, int y) {
         for (int by = -WIDTH; by <= WIDTH; by++) {
-            if (isInside(crop, x + by, y) || isInside(crop, x, y + by)) {
+            if (isInside(mask, x + by, y) || isInside(mask, x, y + by)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isInside(ObjectCrop crop, int x, int y) {
-        return x >= 0 && y >= 0 && x < SIDE && y < SIDE && (crop.mask()[y * SIDE + x] & 0xff) > 127;
+    private static boolean isInside(byte[] mask, int x, int y) {
+        return x >= 0 && y >= 0 && x < SIDE && y < SIDE && mask[y * SIDE + x] != 0;
     }
 }

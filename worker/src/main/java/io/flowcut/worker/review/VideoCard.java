@@ -8,21 +8,26 @@ import io.flowcut.activities.dataset.export.DoubtfulTracks;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.storage.Sha256;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the gallery knows of a video. The cards of all videos stay in memory, so they hold two masks of a track and not all.
  *
  * @param revision as {@link OpenVideo} has it
+ * @param complete the share of its labelled frames that a person marked as complete
  */
 record VideoCard(
         String id,
         String revision,
         List<TrackCard> tracks,
+        float complete,
         @JsonIgnore VideoInfo info) {
     /** Hexadecimal digits of a look. */
     private static final int DIGITS = 20;
@@ -34,6 +39,7 @@ record VideoCard(
      * @param why the reasons to doubt it
      * @param look the same for tracks with the same views; thumbnails and embeddings go by it
      * @param frame that of its first view
+     * @param ends its first and its last mask, by which the page knows it again after an edit
      * @param views the masks that show it best
      */
     record TrackCard(
@@ -47,13 +53,16 @@ record VideoCard(
             String why,
             String look,
             int frame,
+            List<End> ends,
             @JsonIgnore List<TrackMask> views) {}
+
+    record End(int frame, Place place) {}
 
     static VideoCard of(OpenVideo video) {
         VideoInfo info = video.info();
         LabelledVideo whole = new LabelledVideo(0, info.source().videoId(), info.width(), info.height(), info.frames());
         int[] labelled = info.labelled().frames().toArray();
-        Set<Integer> checked = video.corrections().tracks().stream()
+        Set<Integer> checked = video.checked().corrections().tracks().stream()
                 .map(one -> one.track().id())
                 .collect(Collectors.toSet());
         List<TrackCard> cards = new ArrayList<>();
@@ -68,6 +77,12 @@ record VideoCard(
                     .mapToLong(mask -> mask.mask().area())
                     .average()
                     .orElse(0);
+            Optional<Suspects.Suspect> suspect = video.suspects().stream()
+                    .filter(one -> one.tracks().contains(track.id()))
+                    .findFirst();
+            String why = Stream.concat(suspect.map(Suspects.Suspect::summary).stream(), Stream.of(doubt.why()))
+                    .filter(reason -> !reason.isEmpty())
+                    .collect(Collectors.joining("; "));
             List<TrackMask> views = TrackEmbeddings.views(track.masks());
             cards.add(new TrackCard(
                     track.id(),
@@ -76,13 +91,26 @@ record VideoCard(
                     (float) track.score(),
                     (float) (area / info.width() / info.height()),
                     track.masks().size(),
-                    sure ? 0 : (float) doubt.doubt(),
-                    sure ? "" : doubt.why(),
+                    sure
+                            ? 0
+                            : (float) (doubt.doubt()
+                                    + suspect.map(Suspects.Suspect::doubt).orElse(0.0)),
+                    sure ? "" : why,
                     look(info, views),
                     views.get(0).frame(),
+                    Stream.of(0, track.masks().size() - 1)
+                            .map(track.masks()::get)
+                            .map(mask ->
+                                    new End(mask.frame(), Place.of(mask.mask().box(), info.width(), info.height())))
+                            .toList(),
                     views));
         }
-        return new VideoCard(whole.name(), video.revision(), List.copyOf(cards), info);
+        LabelledFrames frames = info.labelled();
+        int complete = video.checked().complete().stream()
+                .mapToInt(range -> frames.before(range.end()) - frames.before(range.first()))
+                .sum();
+        return new VideoCard(
+                whole.name(), video.revision(), List.copyOf(cards), (float) complete / frames.count(), info);
     }
 
     private static String look(VideoInfo video, List<TrackMask> views) {

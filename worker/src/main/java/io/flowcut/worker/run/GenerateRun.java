@@ -7,6 +7,7 @@ import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.MaskExport;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.VideoIndex;
@@ -66,7 +67,7 @@ public final class GenerateRun {
             DatasetResult result = assemble(name, config.pipeline(), videos, storage, staging.uri());
             staging.publish(result, storage.artifacts());
             SummaryBuilder summaries = new SummaryBuilder(name, config, TRUTH, staging);
-            RunSummary summary = summaries.build(result, storage.artifacts(), started, Instant.now());
+            RunSummary summary = summaries.build(result, storage, Location.of(folder.uri()), started, Instant.now());
             new StoredLabels(storage).record(folder, staging, result);
             staging.write(OutputNames.SUMMARY, summaries.json(summary));
             return summary;

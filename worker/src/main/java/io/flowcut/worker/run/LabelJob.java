@@ -208,7 +208,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
             boolean report) {
         ArtifactStore store = storage.artifacts();
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
-        RunSummary summary = summaries.build(result, store, started, ended);
+        RunSummary summary = summaries.build(result, storage, Location.of(folder.uri()), started, ended);
         if (report) {
             CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri(), store, result.outcomes());
             StepProgress images = staging.progress().tally("images in the report");

@@ -103,7 +103,7 @@ final class StoredLabels {
                     new Outcomes(store).labelled(corrected).iterator();
             for (JsonNode video : summary.path("videos")) {
                 if (!videos.hasNext()
-                        || !figures(Json.COMPACT.valueToTree(SummaryBuilder.video(videos.next(), null)))
+                        || !figures(Json.COMPACT.valueToTree(SummaryBuilder.video(videos.next(), null, List.of())))
                                 .equals(figures(video))) {
                     return false;
                 }

@@ -4,12 +4,18 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.flowcut.activities.dataset.Coverage;
+import io.flowcut.activities.dataset.Estimate;
 import io.flowcut.activities.dataset.Outcomes;
+import io.flowcut.activities.dataset.RunManifest;
+import io.flowcut.activities.dataset.correction.CompleteFrames;
+import io.flowcut.activities.dataset.correction.Sample;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Content;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.BuildInfo;
@@ -21,6 +27,7 @@ import io.flowcut.worker.report.RunSummary.Video;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
@@ -31,6 +38,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +66,10 @@ final class SummaryBuilder {
         this.outputs = outputs;
     }
 
-    RunSummary build(DatasetResult result, ArtifactStore store, Instant started, Instant ended) {
+    /** @param folder the output folder */
+    RunSummary build(DatasetResult result, Storage storage, Location folder, Instant started, Instant ended) {
+        ArtifactStore store = storage.artifacts();
+        CompleteFrames complete = new CompleteFrames(storage.files(), folder, store);
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
         double seconds = Duration.between(started, ended).toMillis() / 1e3;
         return new RunSummary(
@@ -78,6 +89,7 @@ final class SummaryBuilder {
                         result.tracks(),
                         result.segments()),
                 result.classes().orElse(null),
+                estimate(storage, folder, result).orElse(null),
                 new Digests(
                         inputsDigest(labelled),
                         outputs.digest(OutputNames.ANNOTATIONS),
@@ -90,9 +102,21 @@ final class SummaryBuilder {
                 result.failures(),
                 () -> StreamSupport.stream(labelled.spliterator(), false)
                         .map(video ->
-                                video(video, Coverage.of(video.info(), store).ignored()))
+                                video(video, Coverage.of(video.info(), store).ignored(), complete.of(video.info())))
                         .iterator(),
                 new ConfigSchema().sections(config));
+    }
+
+    /** A sample is of the tracks that were found, which the manifest of these labels has first. */
+    private static Optional<Estimate> estimate(Storage storage, Location folder, DatasetResult result) {
+        return RunManifest.find(storage.artifacts(), folder.uri())
+                .filter(run -> run.digest().equals(result.digest()))
+                .flatMap(run -> Sample.read(
+                        storage.files(),
+                        folder,
+                        new Outcomes(storage.artifacts())
+                                .labelled(run.references().get(0))))
+                .flatMap(Sample::estimate);
     }
 
     /** Those of the videos, and last whether the run found next to nothing. */
@@ -135,7 +159,7 @@ final class SummaryBuilder {
         };
     }
 
-    static Video video(VideoResult result, @Nullable Rle ignored) {
+    static Video video(VideoResult result, @Nullable Rle ignored, List<FrameRange> complete) {
         VideoInfo info = result.info();
         return new Video(
                 info.source().videoId(),
@@ -151,6 +175,7 @@ final class SummaryBuilder {
                 result.shots(),
                 info.footage(),
                 ignored,
+                complete,
                 info.warnings());
     }
 

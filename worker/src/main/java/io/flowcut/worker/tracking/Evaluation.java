@@ -56,7 +56,7 @@ public record Evaluation(String name, Path groundTruth, Path predicted, Map<Stri
                     .orElseThrow(() -> new TrackingException(out + ": its labels have changed since their run;"
                             + " flowcut label, or flowcut result, records a new one"))
                     .key();
-            outbox.append(key, new MetricsLogged(points(outbox.events(key))));
+            outbox.append(key, new MetricsLogged(points(name, metrics, outbox.events(key))));
             outbox.append(
                     key,
                     new TagsSet(Map.of(
@@ -79,7 +79,7 @@ public record Evaluation(String name, Path groundTruth, Path predicted, Map<Stri
      * A metric begins at step 0, where MLflow compares runs in bar charts. Another value, as against other ground truth, takes
      * the next step and so becomes the one that MLflow shows.
      */
-    private List<MetricPoint> points(List<TrackingEvent> earlier) {
+    static List<MetricPoint> points(String name, Map<String, Double> metrics, List<TrackingEvent> earlier) {
         Map<String, MetricPoint> last = new HashMap<>();
         for (TrackingEvent event : earlier) {
             if (event instanceof MetricsLogged logged) {

@@ -2,6 +2,7 @@ package io.flowcut.worker.tracking;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.dataset.Estimate;
 import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.storage.AnyFiles;
 import io.flowcut.activities.storage.FileSystem;
@@ -64,6 +65,8 @@ import org.slf4j.LoggerFactory;
 public final class RunTracking {
     /** How often a job at work is shown. */
     private static final long INTERVAL = TimeUnit.SECONDS.toNanos(30);
+
+    private static final String ESTIMATE = "estimate";
 
     private static final Logger log = LoggerFactory.getLogger(RunTracking.class);
 
@@ -245,6 +248,25 @@ public final class RunTracking {
                 .flatMap(out -> change(out, StorageConfig.DEFAULT, (files, outbox) -> evaluation.append(out, outbox)));
     }
 
+    /**
+     * Adds the estimate of a review to the last run that labelled into a folder, if there is one.
+     *
+     * @return what went wrong, in one line
+     */
+    public Optional<String> record(Location out, StorageConfig storage, Estimate estimate) {
+        return change(
+                out,
+                storage,
+                (files, outbox) -> outbox.lastRun(Map.of(OutputOutbox.COMMAND_TAG, "flowcut label"))
+                        .ifPresent(run -> {
+                            List<MetricPoint> changed =
+                                    Evaluation.points(ESTIMATE, estimate.metrics(), outbox.events(run.key()));
+                            if (!changed.isEmpty()) {
+                                outbox.append(run.key(), new MetricsLogged(changed));
+                            }
+                        }));
+    }
+
     /** Why the model of a training will not reach MLflow, with the remedy; empty also when the server cannot be asked. */
     public Optional<String> artifactTrouble() {
         try {
@@ -384,6 +406,9 @@ public final class RunTracking {
         metrics.put("seconds", summary.seconds());
         metrics.put("framesPerSecond", summary.framesPerSecond());
         metrics(metrics, summary.gpu(), 1);
+        Optional.ofNullable(summary.estimate())
+                .ifPresent(estimate ->
+                        estimate.metrics().forEach((key, value) -> metrics.put(ESTIMATE + "/" + key, value)));
         ClassCounts classes = summary.classes();
         if (classes != null) {
             metrics.put("tracksLeftOut", (double) classes.leftOut());

@@ -1,5 +1,8 @@
-// Paints masks into images. A mask is its run lengths in row order, outside first.
+// Paints masks. A mask is its run lengths in row order, outside first; a run inside the mask ends with its row.
 import { clamp } from "./dom.js";
+
+/** @import { Place, Point, Zoom } from "./zoom.js" */
+/** @typedef {{width: number, height: number}} Size */
 
 /**
  * A track's colour. Neighbouring numbers are far apart in hue.
@@ -29,13 +32,22 @@ function forRuns(runs, visit) {
 }
 
 /**
+ * The box around a mask.
  * @param {number[]} runs
- * @param {ImageData} image
+ * @param {Size} frame
+ * @returns {Place | undefined}
  */
-function unpack(runs, image) {
-  const mask = new Uint8Array(image.width * image.height);
-  forRuns(runs, (first, end) => mask.fill(1, first, end));
-  return mask;
+export function placeOf(runs, { width, height }) {
+  let [left, top, right, bottom] = [width, height, 0, 0];
+  forRuns(runs, (first, end) => {
+    const y = Math.floor(first / width);
+    left = Math.min(left, first - y * width);
+    right = Math.max(right, end - y * width);
+    top = Math.min(top, y);
+    bottom = y + 1;
+  });
+  if (!bottom) return undefined;
+  return { x: left / width, y: top / height, width: (right - left) / width, height: (bottom - top) / height };
 }
 
 /**
@@ -54,63 +66,125 @@ export function areaAt(runs, pixel) {
 }
 
 /**
- * @param {ImageData} image
- * @param {number[]} runs
- * @param {{fill: number[], opacity: number, outline: number[], line: number}} style the line is the outline's width
- * @returns {{x: number, y: number} | undefined} the centre of the mask
+ * A colour as the four bytes of a pixel.
+ * @param {number[]} channels
+ * @param {number} opacity
  */
-export function paintMask(image, runs, { fill, opacity, outline, line }) {
-  const { data, width } = image;
-  const mask = unpack(runs, image);
-  const down = line * width;
-  let sumX = 0;
-  let sumY = 0;
-  let area = 0;
-  forRuns(runs, (first, end) => {
-    for (let p = first; p < end; p++) {
-      const x = p % width;
-      const edge =
-        line > 0 &&
-        (x < line || x >= width - line || !mask[p - line] || !mask[p + line] || !mask[p - down] || !mask[p + down]);
-      for (let c = 0; c < 3; c++) {
-        data[4 * p + c] = edge ? outline[c] : data[4 * p + c] + opacity * (fill[c] - data[4 * p + c]);
-      }
-      sumX += x;
-      sumY += (p - x) / width;
-      area++;
-    }
-  });
-  return area ? { x: sumX / area, y: sumY / area } : undefined;
-}
+const packed = (channels, opacity) => new Uint32Array(Uint8ClampedArray.of(...channels, 255 * opacity).buffer)[0];
 
 /**
- * Hatches what was not looked at: bars, overlays, and what the user left out.
- * @param {ImageData} image
- * @param {number[]} lookedAt
+ * The masks over a frame, in pixels of the screen: an outline stays thin at any zoom, and a mask costs no more than the pixels that it covers.
  */
-export function hatchOutside(image, lookedAt) {
-  unpack(lookedAt, image).forEach((inside, p) => {
-    if (inside) return;
-    const line = ((p % image.width) + Math.floor(p / image.width)) % 8 === 0;
-    for (let c = 0; c < 3; c++) image.data[4 * p + c] = line ? 140 : image.data[4 * p + c] * 0.45;
-  });
+export class Overlay {
+  #canvas = document.createElement("canvas");
+  #image = new ImageData(1, 1);
+  #pixels = new Uint32Array(1);
+  /** For each pixel, the number of the last mask that has it. */
+  #owners = new Uint16Array(1);
+  #masks = 0;
+  #frame = { width: 1, height: 1 };
+  #zoom;
+
+  /** @param {Zoom} zoom */
+  constructor(zoom) {
+    this.#zoom = zoom;
+  }
+
+  /**
+   * @param {Size} screen
+   * @param {Size} frame the size of the masks
+   */
+  clear({ width, height }, frame) {
+    if (width !== this.#image.width || height !== this.#image.height) {
+      Object.assign(this.#canvas, { width, height });
+      this.#image = new ImageData(width, height);
+      this.#pixels = new Uint32Array(this.#image.data.buffer);
+      this.#owners = new Uint16Array(width * height);
+    }
+    this.#pixels.fill(0);
+    this.#owners.fill(0);
+    this.#masks = 0;
+    this.#frame = frame;
+  }
+
+  /**
+   * @param {number[]} runs
+   * @param {{fill: number[], opacity: number, outline: number[], line: number}} style the line is the outline's width
+   */
+  paint(runs, { fill, opacity, outline, line }) {
+    const [pixels, owners, own] = [this.#pixels, this.#owners, ++this.#masks];
+    const [inner, outer, down] = [packed(fill, opacity), packed(outline, 1), line * this.#image.width];
+    const spans = this.#spans(runs);
+    for (const [first, end] of spans) owners.fill(own, first, end);
+    for (const [first, end] of spans) {
+      if (opacity) pixels.fill(inner, first, end);
+      for (let p = first; line && p < end; p++) {
+        if (p < first + line || p >= end - line || owners[p - down] !== own || owners[p + down] !== own) {
+          pixels[p] = outer;
+        }
+      }
+    }
+  }
+
+  /**
+   * Hatches what was not looked at: bars, overlays, and what the user left out. It comes before the masks.
+   * @param {number[]} lookedAt
+   */
+  hatchOutside(lookedAt) {
+    const { width, height } = this.#image;
+    const stripe = packed([140, 140, 140], 1);
+    this.#pixels.fill(packed([0, 0, 0], 0.55));
+    for (let y = 0; y < height; y++) {
+      for (let x = 9 - (y % 10); x < width; x += 10) this.#pixels[y * width + x] = stripe;
+    }
+    for (const [first, end] of this.#spans(lookedAt)) this.#pixels.fill(0, first, end);
+  }
+
+  /** @param {CanvasRenderingContext2D} pen */
+  drawTo(pen) {
+    this.#canvas.getContext("2d")?.putImageData(this.#image, 0, 0);
+    pen.drawImage(this.#canvas, 0, 0);
+  }
+
+  /**
+   * The pixels of the screen that a mask covers, a run within one row each.
+   * @param {number[]} runs
+   */
+  #spans(runs) {
+    const { width, height } = this.#image;
+    const [frame, zoom] = [this.#frame, this.#zoom];
+    /** @param {number} x */
+    const column = (x) => clamp(Math.round((x / frame.width - zoom.x) * zoom.scale * width), 0, width);
+    /** @param {number} y */
+    const row = (y) => clamp(Math.round((y / frame.height - zoom.y) * zoom.scale * height), 0, height);
+    /** @type {[number, number][]} */
+    const spans = [];
+    forRuns(runs, (first, end) => {
+      const y = Math.floor(first / frame.width);
+      const left = column(first - y * frame.width);
+      const right = column(end - y * frame.width);
+      for (let at = row(y), below = row(y + 1); at < below && left < right; at++) {
+        spans.push([at * width + left, at * width + right]);
+      }
+    });
+    return spans;
+  }
 }
 
 /**
  * @param {CanvasRenderingContext2D} pen
  * @param {string} text
- * @param {{x: number, y: number}} centre
+ * @param {Point} top the pixel above which it stands, so that it hides nothing of a small object
  * @param {number[]} channels
+ * @param {number} size in pixels
  */
-export function paintLabel(pen, text, centre, channels) {
-  pen.font = `bold ${Math.max(13, Math.round(pen.canvas.width / 55))}px system-ui, sans-serif`;
-  pen.textAlign = "center";
-  pen.lineWidth = 3;
-  pen.strokeStyle = "rgba(0,0,0,.75)";
+export function paintLabel(pen, text, top, channels, size) {
+  pen.font = `bold ${size}px system-ui, sans-serif`;
+  Object.assign(pen, { textAlign: "center", lineJoin: "round", lineWidth: size / 4, strokeStyle: "rgba(0,0,0,.8)" });
   pen.fillStyle = rgb(channels.map((c) => Math.min(255, c + 60)));
   const half = pen.measureText(text).width / 2;
-  const x = clamp(centre.x, half, pen.canvas.width - half);
-  const y = Math.min(pen.canvas.height - 4, centre.y + 5);
+  const x = clamp(top.x, half, pen.canvas.width - half);
+  const y = Math.max(size, top.y - size / 4);
   pen.strokeText(text, x, y);
   pen.fillText(text, x, y);
 }

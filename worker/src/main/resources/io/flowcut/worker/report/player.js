@@ -1,7 +1,10 @@
 // Plays one video with its masks, in the report and in a review. A page has one player.
 import { clamp, find } from "./dom.js";
-import { areaAt, colour, hatchOutside, paintLabel, paintMask } from "./masks.js";
+import { Overlay, areaAt, colour, paintLabel, placeOf } from "./masks.js";
 import { Timeline } from "./timeline.js";
+import { Zoom, between } from "./zoom.js";
+
+/** @import { Place, Point } from "./zoom.js" */
 
 /**
  * @typedef {object} Track
@@ -30,6 +33,7 @@ import { Timeline } from "./timeline.js";
  * @property {Footage} footage
  * @property {number[]} shots
  * @property {Track[]} tracks
+ * @property {{first: number, end: number}[]} [complete] the frames in which a person says that no object is missing
  *
  * @typedef {object} Frame
  * @property {number} index
@@ -45,9 +49,15 @@ import { Timeline } from "./timeline.js";
  *
  * @typedef {object} Draft a mask that is not saved yet
  * @property {number} replaces the track that it mends, or 0
- * @property {Map<number, number[]>} masks by frame
- * @property {number} frame that of the clicks
- * @property {{x: number, y: number, on: boolean}[]} clicks in shares of the frame
+ * @property {number} frame that of the mask and the prompts
+ * @property {number[]} runs empty while there is no mask
+ * @property {(Point & {on: boolean})[]} clicks
+ * @property {Point[]} box two opposite corners, or none
+ *
+ * @typedef {object} Pointer a dashed box that shows where to look
+ * @property {number} frame
+ * @property {Place} place
+ * @property {string} text
  */
 
 const PLAYER = `
@@ -59,14 +69,22 @@ const PLAYER = `
   </div>
   <div class="bar toggles">
     <label><input type="checkbox" id="fill" checked> fill (f)</label>
+    <input id="opacity" type="range" min="5" max="100" value="40" aria-label="Opacity of the masks" title="Opacity of the masks">
     <label><input type="checkbox" id="outline" checked> outline (o)</label>
     <label><input type="checkbox" id="labels" checked> track ids (i)</label>
+    <button id="whole" title="Show the whole frame (0). Ctrl and the wheel, + and - zoom; dragging moves the image"></button>
     <span id="facts" class="hint"></span>
   </div>
   <div id="tracks" class="tracks" aria-label="Tracks over time"></div>`;
 
 const WHITE = [255, 255, 255];
 const DRAFT = [40, 220, 255];
+
+/** In a frame with more masks, only the selected ones show their class. */
+const CROWD = 8;
+
+/** Pixels that the mouse may move during a click. */
+const SLACK = 5;
 
 /**
  * What is special about a video, in words.
@@ -105,7 +123,30 @@ export class Player {
   onStrip = () => {};
   /** @type {() => void} */
   onFrame = () => {};
+  /** @type {(point: Point, event: MouseEvent) => void} */
+  onClick = () => {};
+  /**
+   * While it is set, dragging draws a box in place of moving the image.
+   * @type {((corners: Point[]) => void) | undefined}
+   */
+  onBox;
+  /** @type {Pointer[]} */
+  pointers = [];
+  /** Whether the wheel zooms without Ctrl, on a page that does not scroll. */
+  wheelZooms = false;
   canvas;
+
+  #zoom = new Zoom();
+  #overlay = new Overlay(this.#zoom);
+  #opacity;
+  /**
+   * The box that is being dragged.
+   * @type {Point[] | undefined}
+   */
+  #dragged;
+  /** Whether the next frame is zoomed to the selected tracks. */
+  #focusing = false;
+  #painting = 0;
 
   #scrubber;
   #toggles;
@@ -116,7 +157,7 @@ export class Player {
   #shown;
   #at = 0;
   #loading = false;
-  /** @type {{timer: number, track?: Track} | undefined} */
+  /** @type {{timer: number, track?: Track, next: () => number} | undefined} */
   #playing;
 
   /** @param {HTMLElement} root is filled with the player */
@@ -131,7 +172,19 @@ export class Player {
       o: find("#outline", HTMLInputElement),
       i: find("#labels", HTMLInputElement),
     };
-    for (const toggle of Object.values(this.#toggles)) toggle.onchange = () => this.#paint();
+    this.#opacity = find("#opacity", HTMLInputElement);
+    for (const input of [this.#opacity, ...Object.values(this.#toggles)]) input.oninput = () => this.#paintSoon();
+    find("#whole").onclick = () => this.focus();
+    this.canvas.onpointerdown = (event) => this.#drag(event);
+    this.canvas.onwheel = (event) => {
+      if (!this.wheelZooms && !event.ctrlKey) return;
+      event.preventDefault();
+      // A pinch on a touchpad comes with Ctrl, in smaller steps.
+      const step = clamp(event.deltaY * (event.deltaMode ? 30 : event.ctrlKey ? 4 : 1), -120, 120);
+      this.#zoom.by(Math.exp(-step / 400), this.#onCanvas(event));
+      this.#paintSoon();
+    };
+    new ResizeObserver(() => this.#paintSoon()).observe(this.canvas);
     this.#timeline = new Timeline(
       find("#tracks"),
       (frame, track, event) => {
@@ -149,6 +202,7 @@ export class Player {
    */
   show(video, frames, frame = 0) {
     this.pause();
+    if (video.id !== this.#source?.video.id) this.#zoom.by(0);
     this.#source = { video, frames };
     this.#scrubber.max = String(frames.indices.length - 1);
     find("#facts").textContent = traits(video, frames.indices.length);
@@ -182,7 +236,21 @@ export class Player {
   redraw() {
     this.#timeline.highlight(this.selected);
     this.#timeline.mark(this.frame, this.range);
-    this.#paint();
+    this.#paintSoon();
+  }
+
+  /** @param {Place} [place] the one to zoom to; without it, the whole frame is shown */
+  focus(place) {
+    this.#focusing = false;
+    if (place) this.#zoom.focus(place);
+    else this.#zoom.by(0);
+    this.#paintSoon();
+  }
+
+  /** Zooms to the selected tracks, as soon as the present frame is there. */
+  focusSelected() {
+    this.#focusing = true;
+    this.#paintSoon();
   }
 
   /**
@@ -213,10 +281,21 @@ export class Player {
     const places = [...indices.keys()].filter((at) => !track || seen.has(indices[at]));
     if (!places.length) return;
     if (track) this.#go(places[0]);
-    const step = () => this.#loading || this.#go(places.find((at) => at > this.#at) ?? places[0]);
-    this.#playing = { timer: setInterval(step, milliseconds), track };
+    const next = () => places.find((at) => at > this.#at) ?? places[0];
+    const timer = setInterval(() => this.#loading || this.#go(next()), milliseconds);
+    this.#playing = { timer, track, next };
     find("#play").textContent = "Pause";
     if (track) this.#timeline.highlight(new Set([track.id]));
+  }
+
+  /** Plays the frames of the first selected track. */
+  playSelected() {
+    this.play(this.#source?.video.tracks.find((track) => this.selected.has(track.id)));
+  }
+
+  /** Waits until the present frame is painted, or has failed. */
+  async arrived() {
+    while (this.#loading || this.#painting) await new Promise(requestAnimationFrame);
   }
 
   pause() {
@@ -237,8 +316,50 @@ export class Player {
     else if (key === "ArrowRight") this.#go(this.#at + far);
     else if (key === " ") this.play();
     else if (key === "f" || key === "o" || key === "i") this.#toggles[key].click();
-    else return false;
+    else if (key === "0") this.focus();
+    else if (key === "+" || key === "=" || key === "-") {
+      this.#zoom.by(key === "-" ? 1 / 1.5 : 1.5);
+      this.#follow();
+      this.#paintSoon();
+    } else return false;
     return true;
+  }
+
+  /** @param {MouseEvent} event */
+  #onCanvas({ clientX, clientY }) {
+    const { left, top, width, height } = this.canvas.getBoundingClientRect();
+    return { x: (clientX - left) / width, y: (clientY - top) / height };
+  }
+
+  /**
+   * Follows the mouse until its button is released, which ends a click, a box or a move of the image.
+   * @param {PointerEvent} down
+   */
+  #drag(down) {
+    const { canvas } = this;
+    const start = this.#zoom.toFrame(this.#onCanvas(down));
+    const boxing = this.onBox && down.button === 0 && !down.altKey;
+    let last = this.#onCanvas(down);
+    let moved = false;
+    canvas.setPointerCapture(down.pointerId);
+    canvas.onpointermove = (event) => {
+      moved ||= Math.hypot(event.clientX - down.clientX, event.clientY - down.clientY) > SLACK;
+      if (!moved) return;
+      const now = this.#onCanvas(event);
+      if (boxing) this.#dragged = [start, this.#zoom.toFrame(now)];
+      else this.#zoom.pan({ x: now.x - last.x, y: now.y - last.y });
+      last = now;
+      this.#paintSoon();
+    };
+    canvas.onpointerup = canvas.onpointercancel = (event) => {
+      const corners = this.#dragged;
+      canvas.onpointermove = canvas.onpointerup = canvas.onpointercancel = null;
+      this.#dragged = undefined;
+      this.#paintSoon();
+      if (event.type === "pointercancel") return;
+      if (corners) this.onBox?.(corners);
+      else if (!moved && down.button !== 1) this.onClick(start, down);
+    };
   }
 
   /** @param {number} at */
@@ -259,10 +380,14 @@ export class Player {
         const source = this.#source;
         const frame = await source.frames.load(this.frame);
         if (frame) {
+          // The server prepares the next frame while this one is decoded and painted.
+          if (this.#playing) void source.frames.load(source.frames.indices[this.#playing.next()]);
           const image = new Image();
           image.src = frame.image;
           await image.decode();
+          const stepped = this.#shown?.frame.index !== frame.index;
           this.#shown = { video: source.video, frame, image };
+          if (stepped) this.#follow();
           this.#paint();
         } else if (source === this.#source) {
           this.pause();
@@ -274,45 +399,142 @@ export class Player {
     }
   }
 
+  /** The box around the selected masks of the frame that is shown. */
+  #selectedPlace() {
+    if (!this.#shown) return undefined;
+    const { video, frame } = this.#shown;
+    const places = frame.masks
+      .filter(([position]) => this.selected.has(video.tracks[position].id))
+      .flatMap(([, runs]) => placeOf(runs, video) ?? []);
+    if (!places.length) return undefined;
+    return between(
+      { x: Math.min(...places.map(({ x }) => x)), y: Math.min(...places.map(({ y }) => y)) },
+      { x: Math.max(...places.map((p) => p.x + p.width)), y: Math.max(...places.map((p) => p.y + p.height)) },
+    );
+  }
+
+  /** Keeps the selected tracks in sight, except while the person aims at another object. */
+  #follow() {
+    const place = this.#selectedPlace();
+    if (place && !this.draft) this.#zoom.follow(place);
+  }
+
+  /** Many events may come between two refreshes of the screen. */
+  #paintSoon() {
+    this.#painting ||= requestAnimationFrame(() => this.#paint());
+  }
+
   #paint() {
-    const pen = this.canvas.getContext("2d", { willReadFrequently: true });
+    cancelAnimationFrame(this.#painting);
+    this.#painting = 0;
+    const pen = this.canvas.getContext("2d");
     if (!this.#shown || !pen) return;
     const { video, frame, image } = this.#shown;
-    const { width, height } = video;
-    Object.assign(this.canvas, { width, height });
-    this.canvas.style.setProperty("--ratio", String(width / height));
-    find("#frame").textContent = `${frame.name} (${frame.index + 1}/${video.totalFrames})`;
-    pen.drawImage(image, 0, 0, width, height);
-    const pixels = pen.getImageData(0, 0, width, height);
-    if (frame.lookedAt) hatchOutside(pixels, frame.lookedAt);
-    const drafted = this.draft?.masks.get(frame.index);
-    const labels = frame.masks
-      .map(([position, runs]) => ({ track: video.tracks[position], runs }))
-      .filter(({ track }) => !drafted || track.id !== this.draft?.replaces)
-      .map(({ track, runs }) => ({ track, centre: paintMask(pixels, runs, this.#style(track.id)) }));
-    if (drafted) paintMask(pixels, drafted, { fill: DRAFT, opacity: 0.45, outline: WHITE, line: 2 });
-    pen.putImageData(pixels, 0, 0);
-    for (const { track, centre } of this.#toggles.i.checked ? labels : []) {
-      if (centre) paintLabel(pen, `${track.id} ${track.named?.name ?? ""}`.trim(), centre, colour(track.id));
+    const [canvas, zoom, overlay] = [this.canvas, this.#zoom, this.#overlay];
+    if (this.#focusing && this.isCurrent) {
+      const place = this.#selectedPlace();
+      if (place) zoom.focus(place);
+      this.#focusing = false;
     }
-    for (const { x, y, on } of this.draft?.frame === frame.index ? this.draft.clicks : []) {
+    canvas.style.setProperty("--ratio", String(video.width / video.height));
+    const density = Math.min(devicePixelRatio, 1.5);
+    const width = Math.max(1, Math.round(canvas.clientWidth * density));
+    const height = Math.max(1, Math.round((width * video.height) / video.width));
+    if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
+    find("#frame").textContent = `${frame.name} (${frame.index + 1}/${video.totalFrames})`;
+    find("#whole").textContent = `zoom ${zoom.scale.toFixed(1)}×`;
+    const corner = this.#pixel({ x: 0, y: 0 });
+    pen.drawImage(image, corner.x, corner.y, width * zoom.scale, height * zoom.scale);
+
+    const draft = this.draft?.frame === frame.index ? this.draft : undefined;
+    const masks = frame.masks
+      .map(([position, runs]) => ({
+        track: video.tracks[position],
+        runs,
+        selected: this.selected.has(video.tracks[position].id),
+      }))
+      .filter(({ track }) => !draft?.runs.length || track.id !== draft.replaces)
+      .sort((a, b) => Number(a.selected) - Number(b.selected));
+    const line = Math.round(density);
+    const opacity = this.#toggles.f.checked ? this.#opacity.valueAsNumber / 100 : 0;
+    const others = this.selected.size || this.draft ? opacity / 2 : opacity;
+    overlay.clear(canvas, video);
+    if (frame.lookedAt) overlay.hatchOutside(frame.lookedAt);
+    for (const { track, runs, selected } of masks) {
+      overlay.paint(runs, {
+        fill: colour(track.id),
+        opacity: selected ? opacity : others,
+        outline: selected ? WHITE : colour(track.id),
+        line: this.#toggles.o.checked ? line + Number(selected) : 0,
+      });
+    }
+    if (draft) overlay.paint(draft.runs, { fill: DRAFT, opacity, outline: WHITE, line: line + 1 });
+    overlay.drawTo(pen);
+
+    for (const { track, runs, selected } of this.#toggles.i.checked ? masks : []) {
+      const name = selected || masks.length <= CROWD ? (track.named?.name ?? "") : "";
+      this.#label(pen, `${track.id} ${name}`.trim(), placeOf(runs, video), colour(track.id), density);
+    }
+    for (const { place, text } of this.pointers.filter((one) => one.frame === frame.index)) {
+      const around = this.#rectangle(pen, place, "#ffd60a", density, place.width ? 6 : 12);
+      // It stands below the box, since the track's own label is above.
+      this.#label(
+        pen,
+        text,
+        { ...place, y: place.y + place.height + (around + 18 * density) / height / zoom.scale },
+        [255, 214, 10],
+        density,
+      );
+    }
+    const box = this.#dragged ?? draft?.box;
+    if (box?.length) this.#rectangle(pen, between(box[0], box[1]), "#28dcff", density, 0);
+    for (const click of draft?.clicks ?? []) {
+      const { x, y } = this.#pixel(click);
       pen.beginPath();
-      pen.arc(x * width, y * height, Math.max(3, width / 140), 0, 2 * Math.PI);
-      Object.assign(pen, { fillStyle: on ? "#16c060" : "#f03838", strokeStyle: "#fff", lineWidth: 2 });
+      pen.arc(x, y, 5 * density, 0, 2 * Math.PI);
+      Object.assign(pen, { fillStyle: click.on ? "#16c060" : "#f03838", strokeStyle: "#fff", lineWidth: 2 });
       pen.fill();
       pen.stroke();
     }
   }
 
-  /** @param {number} id */
-  #style(id) {
-    const selected = this.selected.has(id);
-    const faint = !selected && (this.selected.size > 0 || this.draft !== undefined);
-    return {
-      fill: colour(id),
-      opacity: this.#toggles.f.checked ? (faint ? 0.22 : 0.42) : 0,
-      outline: selected ? WHITE : colour(id),
-      line: this.#toggles.o.checked ? (selected ? 2 : 1) : 0,
-    };
+  /** @param {Point} point of the frame */
+  #pixel(point) {
+    const { x, y } = this.#zoom.toCanvas(point);
+    return { x: x * this.canvas.width, y: y * this.canvas.height };
+  }
+
+  /**
+   * @param {CanvasRenderingContext2D} pen
+   * @param {string} text
+   * @param {Place | undefined} place the one that it stands above, if that is in sight
+   * @param {number[]} channels
+   * @param {number} density pixels of the canvas for one of the page
+   */
+  #label(pen, text, place, channels, density) {
+    if (!place) return;
+    const from = this.#pixel(place);
+    const to = this.#pixel({ x: place.x + place.width, y: place.y + place.height });
+    if (to.x < 0 || to.y < 0 || from.x > this.canvas.width || from.y > this.canvas.height) return;
+    paintLabel(pen, text, { x: (from.x + to.x) / 2, y: from.y }, channels, 13 * density);
+  }
+
+  /**
+   * @param {CanvasRenderingContext2D} pen
+   * @param {Place} place
+   * @param {string} stroke
+   * @param {number} density
+   * @param {number} margin in pixels of the page
+   * @returns {number} that in pixels of the canvas
+   */
+  #rectangle(pen, place, stroke, density, margin) {
+    const from = this.#pixel(place);
+    const to = this.#pixel({ x: place.x + place.width, y: place.y + place.height });
+    const around = margin * density;
+    Object.assign(pen, { strokeStyle: stroke, lineWidth: 2 * density });
+    pen.setLineDash([6 * density, 4 * density]);
+    pen.strokeRect(from.x - around, from.y - around, to.x - from.x + 2 * around, to.y - from.y + 2 * around);
+    pen.setLineDash([]);
+    return around;
   }
 }

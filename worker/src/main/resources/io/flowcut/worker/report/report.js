@@ -22,7 +22,7 @@ import { Player } from "./player.js";
  * @property {Record<string, string>} digests
  */
 
-/** @type {{summary: Run, folder?: string, videos: (Video & {frames: Frame[]})[], histogram: number[], notes: string[]}} */
+/** @type {{summary: Run, folder?: string, estimate?: string, videos: (Video & {frames: Frame[]})[], histogram: number[], notes: string[]}} */
 const data = JSON.parse(find("#data").textContent ?? "");
 const run = data.summary;
 
@@ -164,6 +164,7 @@ function showVideos() {
 
 showCounts();
 showClasses();
+Object.assign(find("#estimate"), { textContent: data.estimate, hidden: !data.estimate });
 showNotes();
 showStages();
 showHistogram();

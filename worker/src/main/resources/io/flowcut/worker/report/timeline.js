@@ -10,6 +10,7 @@ export class Timeline {
   #onFrame;
   #onTrack;
   #labelled = { first: 0, end: 1 };
+  #video = "";
   #frame = 0;
   /** @type {{first: number, end: number} | undefined} */
   #range;
@@ -45,6 +46,8 @@ export class Timeline {
 
   /** @param {Video} video */
   show(video) {
+    const scrolled = video.id === this.#video ? this.#root.scrollTop : 0;
+    this.#video = video.id;
     this.#labelled = video.footage.labelled;
     this.#observer.disconnect();
     this.#visible.clear();
@@ -52,6 +55,7 @@ export class Timeline {
     this.#buttons.clear();
     const lines = document.createDocumentFragment();
     if (video.shots.length > 1) lines.append(this.#shots(video));
+    if (video.complete?.length) lines.append(this.#complete(video.complete));
     for (const track of video.tracks) lines.append(this.#track(track));
     if (!video.tracks.length) lines.append(element("p", "No track in this video.", "hint"));
     this.#root.classList.toggle(
@@ -59,6 +63,7 @@ export class Timeline {
       video.tracks.some((track) => track.named),
     );
     this.#root.replaceChildren(lines);
+    this.#root.scrollTop = scrolled;
   }
 
   /**
@@ -89,6 +94,14 @@ export class Timeline {
         pen.globalAlpha = i % 2 ? 0.25 : 0.5;
         pen.fillRect(first * cell, 0, ((video.shots[i + 1] ?? video.totalFrames) - first) * cell, pen.canvas.height);
       });
+    });
+  }
+
+  /** @param {{first: number, end: number}[]} ranges */
+  #complete(ranges) {
+    return this.#line(element("span", "complete frames"), undefined, (pen, cell) => {
+      pen.fillStyle = "#1a9850";
+      for (const { first, end } of ranges) pen.fillRect(first * cell, 4, (end - first) * cell, pen.canvas.height - 8);
     });
   }
 

@@ -1,24 +1,38 @@
-// Adds or mends an object by clicks, and propagates its mask. The page asks for each frame, so closing it ends the work.
-import { counted, find } from "../report/dom.js";
+// Marks an object by clicks and a box, and hands its mask to the queue of propagations.
+import { find } from "../report/dom.js";
 import { Refusal, post, report } from "./api.js";
 import { button, caption } from "./controls.js";
 import { store } from "./store.js";
 
 /** @import { Draft, Player } from "../report/player.js" */
-/** @import { Card } from "./store.js" */
+/** @import { Point } from "../report/zoom.js" */
+/** @import { Card, Job } from "./store.js" */
 
 /**
- * @typedef {object} Work
+ * @typedef {object} Prompt as ClickTool.java has it
  * @property {string} video
- * @property {Card} [track] the one that is mended
- * @property {Draft} draft
- * @property {number} choice among SAM's answers
- * @property {boolean} asking whether SAM is at work on the clicks
- * @property {"" | "running" | "stopping"} propagating
- * @property {string} [unsaved] a finished propagation whose saving failed
+ * @property {number} frame
+ * @property {number} track
+ * @property {Draft["clicks"]} clicks
+ * @property {Point[]} box
+ * @property {string} chosen
+ * @property {number} choice
+ *
+ * @typedef {object} Work
+ * @property {Job["kind"]} kind
+ * @property {number} track the one that is mended or taken from, or 0
+ * @property {Prompt} prompt is replaced, never changed
+ * @property {Prompt[]} earlier one for each click and box that can be taken back
+ * @property {{prompt?: Prompt, id: string, runs: number[], rough: boolean}} answer the latest one
+ * @property {Promise<void>} [asking] while SAM is at work
+ * @property {boolean} cancelled
  */
 
 const NO_MODEL = 501;
+const LAST_FRAME = 2 ** 31 - 1;
+
+/** @param {Prompt} prompt */
+const isEmpty = ({ clicks, box }) => !clicks.length && !box.length;
 
 export class ClickTool {
   #player;
@@ -26,7 +40,9 @@ export class ClickTool {
   /** @type {Work | undefined} */
   #work;
   #buttons;
-  #progress = find("#propagation", HTMLProgressElement);
+  #warm = false;
+  /** The class of new objects, or empty. */
+  #name = "";
 
   /**
    * @param {Player} player
@@ -36,10 +52,13 @@ export class ClickTool {
     this.#player = player;
     this.#onChange = onChange;
     this.#buttons = {
-      another: button("#another", () => this.#change((work) => work.choice++)),
-      back: button("#back", () => this.#change((work) => work.draft.clicks.pop())),
-      single: button("#this-frame", () => this.#propagate(true)),
-      propagate: button("#propagate", () => this.#propagate(false)),
+      another: button("#another", () => this.#change(({ prompt }) => ({ ...prompt, choice: prompt.choice + 1 }))),
+      back: button("#back", () => this.takeBack()),
+      single: button("#this-frame", () => this.#queue((frame) => ({ first: frame, end: frame + 1 }))),
+      both: button("#both-ways", () => this.#queue(() => ({ first: 0, end: LAST_FRAME }))),
+      propagate: button("#propagate", () =>
+        this.#queue((frame, kind) => player.range ?? { first: kind === "MEND" ? frame : 0, end: LAST_FRAME }),
+      ),
     };
     button("#cancel", () => this.end());
   }
@@ -48,32 +67,60 @@ export class ClickTool {
     return this.#work !== undefined;
   }
 
+  /** Whether the object becomes a new track. */
+  get isAdding() {
+    return this.isActive && this.#work?.kind !== "MEND";
+  }
+
+  /** @param {string} name the class of this and further new objects; the same one again takes it back */
+  preset(name) {
+    this.#name = name === this.#name ? "" : name;
+    this.#show();
+  }
+
   /**
-   * Lets the server load SAM while the person looks at the video, or say that it is missing.
+   * Lets the server load SAM while the person looks at the first video, or say that it is missing.
    * @param {string} video
    */
   warmUp(video) {
-    const prompt = { video, frame: this.#player.frame, track: 0, clicks: [], choice: 0 };
-    post("mask", { prompt, quick: true }).then(
+    if (this.#warm) return;
+    this.#warm = true;
+    post("mask", { prompt: this.#empty(video, 0), quick: true }).then(
       () => (find("#no-sam").hidden = true),
-      (error) => this.#fail(error),
+      (error) => {
+        this.#warm = false;
+        this.#fail(error);
+      },
     );
   }
 
   /**
    * @param {string} video
-   * @param {Card} [track] the one to mend; none for a new object
+   * @param {number} track
+   * @returns {Prompt}
    */
-  begin(video, track) {
+  #empty(video, track) {
+    return { video, frame: this.#player.frame, track, clicks: [], box: [], chosen: "", choice: 0 };
+  }
+
+  /**
+   * @param {string} video
+   * @param {Job["kind"]} kind
+   * @param {Card} [card] the track to mend or to take from
+   */
+  begin(video, kind, card) {
+    const track = card?.id ?? 0;
     this.#player.pause();
-    if (!track) this.#player.selected.clear();
-    const draft = { replaces: track?.id ?? 0, masks: new Map(), frame: this.#player.frame, clicks: [] };
-    this.#work = { video, track, draft, choice: 0, asking: false, propagating: "" };
-    find("#click-title").textContent = track ? `Mend track ${track.id}` : "Add an object";
-    void this.#ask(this.#work);
+    if (!card) this.#player.selected.clear();
+    const prompt = this.#empty(video, kind === "MEND" ? track : 0);
+    this.#work = { kind, track, prompt, earlier: [], answer: { id: "", runs: [], rough: false }, cancelled: false };
+    const titles = { ADD: "Add an object", MEND: `Mend track ${track}`, TAKE: `Take an object out of track ${track}` };
+    find("#click-title").textContent = titles[kind];
+    this.#change(() => prompt);
   }
 
   end() {
+    if (this.#work) this.#work.cancelled = true;
     this.#work = undefined;
     this.#show();
   }
@@ -82,68 +129,71 @@ export class ClickTool {
   moved() {
     const work = this.#work;
     const { frame } = this.#player;
-    if (!work || work.draft.clicks.length) return;
     setTimeout(() => {
-      if (work === this.#work && frame === this.#player.frame && !work.draft.clicks.length) {
-        this.#change(({ draft }) => (draft.frame = frame));
+      if (work && work === this.#work && frame === this.#player.frame && isEmpty(work.prompt)) {
+        this.#change(({ prompt }) => ({ ...prompt, frame }));
       }
     }, 250);
   }
 
-  /** @param {{x: number, y: number, on: boolean}} click */
+  /** @param {Point & {on: boolean}} click */
   click(click) {
-    if (!this.#player.isCurrent) return;
-    this.#player.pause();
-    this.#change((work) => {
-      // Clicks belong to one frame, so one in another frame starts afresh.
-      if (work.draft.frame !== this.#player.frame) Object.assign(work.draft, { frame: this.#player.frame, clicks: [] });
-      work.draft.clicks.push(click);
-      work.choice = 0;
+    this.#add((prompt, { answer }) => {
+      // The answer that was chosen with Tab is the one that the click refines.
+      const chosen = prompt.choice && answer.id ? answer.id : prompt.chosen;
+      return { ...prompt, clicks: [...prompt.clicks, click], chosen, choice: 0 };
     });
   }
 
-  /** @param {(work: Work) => unknown} change */
-  #change(change) {
-    const work = this.#work;
-    if (!work || work.propagating) return;
-    change(work);
-    work.unsaved = undefined;
-    void this.#ask(work);
+  /** Takes the last click or box back. */
+  takeBack() {
+    this.#change((work) => work.earlier.pop() ?? work.prompt);
   }
 
-  /** @param {Work} work */
-  #prompt({ video, draft, choice }) {
-    return { video, frame: draft.frame, track: draft.replaces, clicks: [...draft.clicks], choice };
+  /** @param {(prompt: Prompt, work: Work) => Prompt} add */
+  #add(add) {
+    if (!this.#player.isCurrent) return;
+    this.#player.pause();
+    this.#change((work) => {
+      const { prompt } = work;
+      work.earlier.push(prompt);
+      // A prompt belongs to one frame, so a click in another frame starts afresh.
+      return add(prompt.frame === this.#player.frame ? prompt : this.#empty(prompt.video, prompt.track), work);
+    });
+  }
+
+  /** @param {(work: Work) => Prompt} change */
+  #change(change) {
+    const work = this.#work;
+    if (!work) return;
+    work.prompt = change(work);
+    work.asking ??= this.#ask(work).finally(() => {
+      work.asking = undefined;
+      this.#show();
+    });
+    this.#show();
   }
 
   /**
-   * Asks until the answer is that of the latest clicks.
+   * Asks until the answer is that of the latest prompt.
    * @param {Work} work
    */
   async #ask(work) {
-    if (work.asking) return this.#show();
-    work.asking = true;
     try {
-      let answered = { prompt: "", rough: false };
-      while (work === this.#work) {
-        const prompt = this.#prompt(work);
-        // New clicks get a quick answer first, and a closer look if no further click comes.
-        const quick = JSON.stringify(prompt) !== answered.prompt;
-        if (!quick && !answered.rough) break;
+      while (!work.cancelled) {
+        const { prompt, answer } = work;
+        // A new prompt gets a quick answer first, and a closer look if no further click comes.
+        const quick = prompt !== answer.prompt;
+        if (!quick && !answer.rough) break;
+        const box = prompt.box.map((corner) => ({ ...corner, on: true }));
+        work.answer = { prompt, ...(await post("mask", { prompt: { ...prompt, box }, quick })) };
         this.#show();
-        const { runs, rough } = await post("mask", { prompt, quick });
-        if (work.propagating) break;
-        work.draft.masks = new Map(runs.length ? [[prompt.frame, runs]] : []);
-        answered = { prompt: JSON.stringify(prompt), rough };
       }
       find("#no-sam").hidden = true;
     } catch (error) {
       if (!this.#fail(error)) return;
       report(error);
       if (work === this.#work) this.end();
-    } finally {
-      work.asking = false;
-      this.#show();
     }
   }
 
@@ -159,77 +209,52 @@ export class ClickTool {
     return missing;
   }
 
-  /** @param {boolean} single whether only the frame of the clicks is saved */
-  async #propagate(single) {
+  /**
+   * Hands the object over. The person goes on at once, also while SAM takes its closer look.
+   * @param {(frame: number, kind: Job["kind"]) => {first: number, end: number}} rangeAround
+   */
+  #queue(rangeAround) {
     const work = this.#work;
     if (!work) return;
-    if (work.propagating) {
-      work.propagating = "stopping";
-      return this.#show();
+    const { kind, track, prompt } = work;
+    const range = rangeAround(prompt.frame, kind);
+    if (prompt.frame < range.first || prompt.frame >= range.end) {
+      return report("The marked range does not have the frame of the clicks.");
     }
-    work.propagating = "running";
-    this.#progress.removeAttribute("value");
+    const name = this.isAdding ? this.#name : "";
+    this.#work = undefined;
     this.#show();
-    try {
-      const { frame } = work.draft;
-      const range = single ? { first: frame, end: frame + 1 } : (this.#player.range ?? { first: 0, end: 2 ** 31 - 1 });
-      work.unsaved ??= await this.#follow(work, range);
-      if (work !== this.#work) return;
-      const { track, video, unsaved } = work;
-      const text = track ? `Mended track ${track.id}` : "Added an object";
-      if (await store.edit({ kind: "draw", propagation: unsaved }, track ? [track] : [], text, video)) {
-        if (work === this.#work) this.end();
-      }
-    } catch (error) {
-      report(error);
-    } finally {
-      work.propagating = "";
-      this.#show();
-    }
-  }
-
-  /**
-   * @param {Work} work
-   * @param {{first: number, end: number}} range
-   * @returns {Promise<string>} the propagation
-   */
-  async #follow(work, range) {
-    const request = await post("propagate", { prompt: this.#prompt(work), ...range });
-    const began = performance.now();
-    for (let done = 1; ; done++) {
-      const { frame, runs, remaining } = await post("next", request);
-      if (work !== this.#work) break;
-      work.draft.masks.set(frame, runs);
-      this.#player.goTo(frame);
-      Object.assign(this.#progress, { max: done + remaining, value: done });
-      const seconds = Math.ceil((((performance.now() - began) / Math.max(1, done - 1)) * remaining) / 1000);
-      find("#click-state").textContent =
-        `${done} of ${counted(done + remaining, "frame")}` + (done > 2 ? `, about ${seconds} s left` : "");
-      if (!remaining || work.propagating !== "running") break;
-    }
-    return request.propagation;
+    void store.mark(async () => {
+      await work.asking;
+      if (work.answer.prompt !== prompt || !work.answer.id) throw new Error("SAM sees no object there.");
+      return { video: prompt.video, answer: work.answer.id, kind, track, name, ...range };
+    });
   }
 
   #show() {
     const work = this.#work;
-    this.#player.draft = work?.draft;
+    const player = this.#player;
     find("#track-tools").hidden = this.isActive;
     find("#click-tools").hidden = !this.isActive;
     find("#editor").classList.toggle("clicking", this.isActive);
-    find("#editor").classList.toggle("thinking", Boolean(work?.asking && work.draft.clicks.length));
+    find("#editor").classList.toggle("thinking", Boolean(work?.asking && !isEmpty(work.prompt)));
+    player.draft = player.onBox = undefined;
     if (work) {
-      const { another, back, single, propagate } = this.#buttons;
-      const { draft, asking, propagating, unsaved } = work;
-      const found = draft.masks.size > 0 && draft.clicks.length > 0;
-      another.disabled = single.disabled = !found || Boolean(propagating || unsaved);
-      back.disabled = !draft.clicks.length || Boolean(propagating);
-      propagate.disabled = !found || propagating === "stopping";
-      const through = this.#player.range ? "Propagate in the range" : "Propagate in the shot";
-      caption(propagate, propagating ? "Stop and save" : unsaved ? "Save again" : through);
-      this.#progress.hidden = !propagating;
-      const waiting = draft.clicks.length ? "SAM is drawing the mask…" : "SAM is looking at the frame…";
-      const answer = found || !draft.clicks.length ? "" : "SAM sees no object there.";
-      if (!propagating) find("#click-state").textContent = asking ? waiting : answer;
+      const { another, back, single, both, propagate } = this.#buttons;
+      const { prompt, answer, asking, kind } = work;
+      const runs = isEmpty(prompt) || answer.prompt?.frame !== prompt.frame ? [] : answer.runs;
+      player.draft = { replaces: prompt.track, frame: prompt.frame, runs, clicks: prompt.clicks, box: prompt.box };
+      player.onBox = (box) => this.#add(({ video, track }) => ({ ...this.#empty(video, track), box }));
+      another.disabled = single.disabled = both.disabled = propagate.disabled = !runs.length;
+      back.disabled = !work.earlier.length;
+      both.hidden = kind !== "MEND";
+      const through = kind === "MEND" ? "Propagate from here on" : "Propagate in the shot";
+      caption(propagate, player.range ? "Propagate in the range" : through);
+      find("#new-class").hidden = !this.isAdding || !store.state?.changes.keys.some(Boolean);
+      find("#new-class").textContent = this.#name ? `Its class is “${this.#name}”.` : "A number key gives it a class.";
+      const waiting = isEmpty(prompt) ? "SAM is looking at the frame…" : "SAM is drawing the mask…";
+      const found = runs.length || isEmpty(prompt) ? "" : "SAM sees no object there.";
+      find("#click-state").textContent = asking ? waiting : found;
     }
     this.#onChange();
   }

@@ -1,8 +1,16 @@
 // Buttons and their keys. A key presses the button that names it in data-key, so it does nothing where that button is hidden or disabled.
 import { element, find } from "../report/dom.js";
+import { progressOf, store } from "./store.js";
 
 /** @type {Record<string, string>} */
-const KEY_NAMES = { Escape: "Esc", Backspace: "⌫" };
+const KEY_NAMES = { Escape: "Esc", Backspace: "⌫", ShiftEnter: "⇧Enter" };
+
+/** @param {string} key */
+const keyName = (key) =>
+  KEY_NAMES[key] ?? (/^[A-Z]$/.test(key) ? `⇧${key}` : key.length === 1 ? key.toUpperCase() : key);
+
+/** @returns {[string, string][]} each video with how far its review is */
+export const videoOptions = () => [...store.videos.values()].map((video) => [video.id, progressOf(video)]);
 
 /**
  * Gives a button its text, followed by its key.
@@ -10,9 +18,8 @@ const KEY_NAMES = { Escape: "Esc", Backspace: "⌫" };
  * @param {string} text
  */
 export function caption(button, text) {
-  const key = button.dataset.key ?? "";
-  const name = KEY_NAMES[key] ?? (/^[A-Z]$/.test(key) ? `⇧${key}` : key.length === 1 ? key.toUpperCase() : key);
-  button.replaceChildren(text, ...(key ? [element("kbd", name)] : []));
+  const { key } = button.dataset;
+  button.replaceChildren(text, ...(key ? [element("kbd", keyName(key))] : []));
 }
 
 /**

@@ -1,12 +1,21 @@
-// One video in the player, with the edits that need frames: split, cut off a range, and clicks.
-import { clamp, find } from "../report/dom.js";
+// One video in the player, with the edits that need frames, and the places to look at first.
+import { clamp, element, find } from "../report/dom.js";
 import { Player } from "../report/player.js";
 import { get, report } from "./api.js";
 import { ClickTool } from "./clicks.js";
-import { button, setOptions } from "./controls.js";
-import { keyOf, store } from "./store.js";
+import { button, caption, setOptions, videoOptions } from "./controls.js";
+import { Sample } from "./sample.js";
+import { isOpen, keyOf, store } from "./store.js";
 
 /** @import { Frame, Frames, Track, Video } from "../report/player.js" */
+
+/** @import { Place, Point } from "../report/zoom.js" */
+/** @import { Card, Job } from "./store.js" */
+
+/**
+ * @typedef {{kind: string, frame: number, tracks: number[], place: Place, why: string}} Suspect as Suspects.java has it
+ * @typedef {Video & {revision: string, suspects: Suspect[]}} OpenVideo
+ */
 
 /** Frames that stay in the browser's memory. */
 const KEPT = 400;
@@ -15,9 +24,25 @@ export class Editor {
   #player = new Player(find("#player"));
   #videos = find("#videos", HTMLSelectElement);
   #clicks = new ClickTool(this.#player, () => this.#changed());
-  /** @type {(Video & {revision: string}) | undefined} */
+  #sample = new Sample(
+    this.#player,
+    (video, frame, selected) => this.#open(video, frame, selected),
+    () => this.#changed(),
+  );
+  /** @type {OpenVideo | undefined} */
   #video;
-  #epoch = 0;
+  /**
+   * Of the tracks as they are shown.
+   * @type {Map<number, number>}
+   */
+  #epochs = new Map();
+  /** @type {Suspect | undefined} */
+  #suspect;
+  /**
+   * The suspects that the person has looked at.
+   * @type {Set<string>}
+   */
+  #visited = new Set();
   /** Counts the requests for a video; only the latest one is shown. */
   #request = 0;
   #buttons;
@@ -30,9 +55,14 @@ export class Editor {
     this.#buttons = {
       split: button("#split", () => this.#split()),
       cut: button("#cut", () => this.#cut()),
-      mend: button("#mend", () => this.#clicks.begin(this.#videos.value, this.targets()[0])),
+      swap: button("#swap", () => this.#swap()),
+      complete: button("#complete", () => this.#complete()),
+      mend: button("#mend", () => this.#clicks.begin(this.#videos.value, "MEND", this.targets()[0])),
+      take: button("#take", () => this.#clicks.begin(this.#videos.value, "TAKE", this.targets()[0])),
+      focus: button("#focus", () => player.focusSelected()),
+      suspect: button("#next-suspect", () => this.#nextSuspect()),
     };
-    button("#add", () => this.#clicks.begin(this.#videos.value));
+    button("#add", () => this.#clicks.begin(this.#videos.value, "ADD"));
     button("#from", () => this.#mark({ first: player.frame }));
     button("#until", () => this.#mark({ end: player.frame + 1 }));
     this.#videos.onchange = () => this.open(this.#videos.value);
@@ -42,17 +72,43 @@ export class Editor {
       this.#select(track, event.shiftKey);
       if (!event.shiftKey) this.#reveal(track);
     };
-    player.canvas.oncontextmenu = (event) => !this.#clicks.isActive || (this.#point(event, true), false);
-    player.canvas.onclick = (event) => this.#point(event, event.shiftKey);
+    player.wheelZooms = true;
+    player.canvas.oncontextmenu = () => false;
+    player.onClick = (point, event) => this.#point(point, event.shiftKey || event.button === 2);
     store.addEventListener("tracks", () => this.#follow());
+    store.addEventListener("status", () => this.#pointOut());
   }
 
   /** The selected tracks, in the order in which they were selected. */
   targets() {
     const video = this.#video?.id ?? "";
-    return this.#clicks.isActive
+    return this.#clicks.isActive || this.#sample.isActive
       ? []
       : [...this.#player.selected].flatMap((id) => store.tracks.get(keyOf(video, id)) ?? []);
+  }
+
+  /** Whether Undo is for clicks and verdicts, and not for edits. */
+  get isClicking() {
+    return this.#clicks.isActive || this.#sample.isActive;
+  }
+
+  get isAdding() {
+    return this.#clicks.isAdding;
+  }
+
+  /** @returns {boolean} whether Undo was the player's */
+  takeBack() {
+    if (this.isClicking) (this.#sample.isActive ? this.#sample : this.#clicks).takeBack();
+    return this.isClicking;
+  }
+
+  /**
+   * @param {string} name
+   * @returns {boolean} whether an object is being added, which gets this class
+   */
+  preset(name) {
+    if (this.isAdding) this.#clicks.preset(name);
+    return this.isAdding;
   }
 
   /** The video that was shown last. */
@@ -66,14 +122,79 @@ export class Editor {
    * @param {number[]} selected
    */
   async open(id, frame = 0, selected = []) {
+    const opened = await this.#open(id, frame, selected);
+    if (opened) this.#clicks.warmUp(id);
+    return opened;
+  }
+
+  /**
+   * @param {string} id
+   * @param {number} frame
+   * @param {number[]} selected
+   */
+  #open(id, frame, selected) {
     this.leave();
     this.#videos.value = id;
-    await this.#load(id, () => {
+    return this.#load(id, () => {
       this.#player.selected = new Set(selected);
-      this.#player.range = undefined;
+      this.#player.range = this.#suspect = undefined;
       return frame;
     });
-    this.#clicks.warmUp(id);
+  }
+
+  /**
+   * Shows a track where it is most likely wrong, or else where it is seen best.
+   * @param {Card} track
+   */
+  async openTrack({ video, frame, id, checked }) {
+    if (!(await this.open(video, frame, [id]))) return;
+    const suspect = this.#video?.suspects.find((one) => one.tracks.includes(id));
+    if (suspect && !checked) this.#visit(suspect, [id]);
+    else this.#player.focusSelected();
+  }
+
+  /** @param {Job} job */
+  async openJob({ video, frame, saved, track, place }) {
+    if (await this.open(video, frame, [saved || track])) this.#player.focus(place);
+  }
+
+  openSample() {
+    this.leave();
+    return this.#sample.begin();
+  }
+
+  leaveSample() {
+    this.#sample.end();
+  }
+
+  /**
+   * Selects a new track, unless that would take the keys away from what the person is working on.
+   * @param {Job} job
+   * @returns {boolean} whether it did
+   */
+  selectSaved({ video, kind, track, saved }) {
+    const { selected } = this.#player;
+    const others = [...selected].some((id) => kind !== "TAKE" || id !== track);
+    if (video !== this.video || kind === "MEND" || this.isClicking || others) return false;
+    this.#player.selected = new Set([saved]);
+    this.#changed();
+    return true;
+  }
+
+  /** @returns {boolean} whether a track is unchecked, which is then shown; those of this video come first */
+  nextUnchecked() {
+    const all = [...store.videos.values()];
+    const here = Math.max(
+      0,
+      all.findIndex((video) => video.id === this.video),
+    );
+    const open = [...all.slice(here), ...all.slice(0, here)].flatMap(({ tracks }) =>
+      tracks.filter((track) => !track.checked),
+    );
+    const last = [...this.#player.selected].at(-1) ?? 0;
+    const next = open.find((track) => track.video === this.video && track.id > last) ?? open[0];
+    if (next) void this.openTrack(next);
+    return next !== undefined;
   }
 
   leave() {
@@ -93,7 +214,7 @@ export class Editor {
     if (event.key === "Escape" && player.range) {
       player.range = undefined;
       this.#changed();
-    } else if ((event.key === "ArrowUp" || event.key === "ArrowDown") && tracks.length && !this.#clicks.isActive) {
+    } else if ((event.key === "ArrowUp" || event.key === "ArrowDown") && tracks.length && !this.isClicking) {
       const last = [...player.selected].at(-1);
       const at = tracks.findIndex((track) => track.id === last) + (event.key === "ArrowUp" ? -1 : 1);
       const track = tracks[clamp(at, 0, tracks.length - 1)];
@@ -105,47 +226,109 @@ export class Editor {
 
   /** Shows what an edit has changed, whoever made it. */
   #follow() {
-    setOptions(
-      this.#videos,
-      [...store.videos.keys()].map((id) => [id, id]),
-    );
-    const cards = store.videos.get(this.#video?.id ?? "");
-    if (!cards || cards.revision === this.#video?.revision || find("#editor").hidden) return;
-    if (cards.epoch !== this.#epoch) this.#player.selected.clear();
+    setOptions(this.#videos, videoOptions());
+    const cards = store.videos.get(this.#videos.value);
+    if (!cards || cards.id !== this.video || cards.revision === this.#video?.revision || find("#editor").hidden) return;
+    for (const { id, epoch } of cards.tracks) {
+      if (this.#epochs.get(id) !== epoch) this.#player.selected.delete(id);
+    }
+    this.#epochs = new Map(cards.tracks.map(({ id, epoch }) => [id, epoch]));
     void this.#load(cards.id, () => this.#player.frame);
   }
 
   /**
    * @param {string} id
    * @param {() => number} arrive is called when the video is there, and says which frame to show
+   * @returns {Promise<boolean>} whether it is shown
    */
   async #load(id, arrive) {
     const request = ++this.#request;
     try {
-      /** @type {Video & {revision: string}} */
+      /** @type {OpenVideo} */
       const video = await get("video", { video: id });
-      if (request !== this.#request) return;
+      if (request !== this.#request) return false;
       this.#video = video;
-      this.#epoch = store.videos.get(id)?.epoch ?? 0;
+      this.#epochs = new Map(store.videos.get(id)?.tracks.map((track) => [track.id, track.epoch]));
       const frame = arrive();
       const ids = new Set(video.tracks.map((track) => track.id));
       this.#player.selected = new Set([...this.#player.selected].filter((one) => ids.has(one)));
       this.#player.show(video, framesOf(video), frame);
+      this.#listSuspects();
       this.#changed();
+      return true;
     } catch (error) {
       report(error);
+      return false;
     }
   }
 
+  /** @param {Suspect} suspect */
+  #nameOf({ kind, frame, tracks }) {
+    return `${this.video} ${kind} ${frame} ${tracks}`;
+  }
+
+  #listSuspects() {
+    const suspects = this.#video?.suspects ?? [];
+    const present = this.#suspect && this.#nameOf(this.#suspect);
+    this.#suspect = suspects.find((one) => this.#nameOf(one) === present);
+    const rows = suspects.map((suspect) => {
+      const row = element("button", suspect.why, suspect.kind);
+      row.title = `${suspect.why}, in frame ${suspect.frame + 1}`;
+      row.classList.toggle("visited", this.#visited.has(this.#nameOf(suspect)));
+      row.ariaPressed = String(suspect === this.#suspect);
+      row.onclick = () => this.#visit(suspect);
+      return row;
+    });
+    find("#suspects").replaceChildren(...(rows.length ? rows : [element("p", "Nothing stands out.", "hint")]));
+    rows.find((row) => row.ariaPressed === "true")?.scrollIntoView({ block: "nearest" });
+    const left = rows.filter((row) => !row.classList.contains("visited")).length;
+    this.#buttons.suspect.disabled = !left;
+    caption(this.#buttons.suspect, left ? `Next of ${left}` : "Next");
+  }
+
+  #nextSuspect() {
+    const next = this.#video?.suspects.find((one) => !this.#visited.has(this.#nameOf(one)));
+    if (next) this.#visit(next);
+  }
+
   /**
-   * @param {MouseEvent} event
+   * @param {Suspect} suspect
+   * @param {number[]} selected
+   */
+  #visit(suspect, selected = suspect.tracks) {
+    const player = this.#player;
+    this.#suspect = suspect;
+    this.#visited.add(this.#nameOf(suspect));
+    player.pause();
+    player.selected = new Set(selected);
+    player.goTo(suspect.frame);
+    player.focus(suspect.place);
+    this.#listSuspects();
+    this.#changed();
+  }
+
+  /** Shows the suspect, the objects in the queue and the missed ones of the sample on the frame. */
+  #pointOut() {
+    const { missed, frame, isActive } = this.#sample;
+    const queued = (store.state?.queue ?? []).filter((job) => job.video === this.video && isOpen(job));
+    const pointers = isActive
+      ? missed.map((point, i) => ({ frame, place: { ...point, width: 0, height: 0 }, text: `missed ${i + 1}` }))
+      : [
+          ...queued.map(({ frame, place }) => ({ frame, place, text: "in the queue" })),
+          ...(this.#suspect && !this.#clicks.isActive ? [{ ...this.#suspect, text: this.#suspect.why }] : []),
+        ];
+    if (JSON.stringify(pointers) === JSON.stringify(this.#player.pointers)) return;
+    this.#player.pointers = pointers;
+    this.#player.redraw();
+  }
+
+  /**
+   * @param {Point} point
    * @param {boolean} other whether it is a negative click, or selects a further track
    */
-  #point(event, other) {
-    const { canvas } = this.#player;
-    const x = clamp(event.offsetX / canvas.clientWidth, 0, 0.9999);
-    const y = clamp(event.offsetY / canvas.clientHeight, 0, 0.9999);
-    if (this.#clicks.isActive) this.#clicks.click({ x, y, on: !other });
+  #point({ x, y }, other) {
+    if (this.#sample.isActive) this.#sample.click({ x, y });
+    else if (this.#clicks.isActive) this.#clicks.click({ x, y, on: !other });
     else this.#select(this.#player.trackAt(x, y), other);
   }
 
@@ -154,7 +337,7 @@ export class Editor {
    * @param {boolean} further whether the others stay selected
    */
   #select(track, further) {
-    if (this.#clicks.isActive) return;
+    if (this.isClicking) return;
     const { selected } = this.#player;
     if (!further) selected.clear();
     if (track && !selected.delete(track.id)) selected.add(track.id);
@@ -179,6 +362,33 @@ export class Editor {
     void store.edit({ kind: "split", frame: this.#player.frame }, [track], `Split track ${track.id}`);
   }
 
+  #swap() {
+    const tracks = this.targets();
+    const { frame } = this.#player;
+    void store.edit(
+      { kind: "swap", frame },
+      tracks,
+      `Swapped tracks ${tracks[0].id} and ${tracks[1].id} from frame ${frame + 1} on`,
+    );
+  }
+
+  /** The marked range or the whole video, and whether that is complete. */
+  #toComplete() {
+    const labelled = this.#video?.footage.labelled ?? { first: 0, end: 0 };
+    const range = this.#player.range ?? labelled;
+    const [first, end] = [Math.max(range.first, labelled.first), Math.min(range.end, labelled.end)];
+    return { first, end, already: this.#video?.complete?.some((one) => one.first <= first && end <= one.end) };
+  }
+
+  async #complete() {
+    const { first, end, already } = this.#toComplete();
+    const what = this.#player.range ? `frames ${first + 1} to ${end}` : this.video;
+    const text = `Marked ${what} as ${already ? "in" : ""}complete`;
+    if (await store.edit({ kind: "complete", first, end, complete: !already }, [], text, this.video))
+      this.#player.range = undefined;
+    this.#changed();
+  }
+
   async #cut() {
     const { range } = this.#player;
     const [track] = this.targets();
@@ -190,9 +400,14 @@ export class Editor {
 
   #changed() {
     const { range } = this.#player;
-    const one = this.targets().length === 1;
-    this.#buttons.split.disabled = this.#buttons.mend.disabled = !one;
-    this.#buttons.cut.disabled = !one || !range;
+    const { split, mend, take, cut, swap, focus, complete } = this.#buttons;
+    const selected = this.targets().length;
+    split.disabled = mend.disabled = take.disabled = selected !== 1;
+    cut.disabled = selected !== 1 || !range;
+    swap.disabled = selected !== 2;
+    focus.disabled = !selected;
+    caption(complete, `Mark the ${range ? "range" : "video"} as ${this.#toComplete().already ? "in" : ""}complete`);
+    this.#pointOut();
     find("#range").textContent = range ? `frames ${range.first + 1} to ${range.end}` : "";
     this.#player.redraw();
     this.#onSelect();
@@ -220,23 +435,28 @@ function indicesOf({ first, end, step, knots }) {
 
 /**
  * The labelled frames of a video, from the server.
- * @param {Video & {revision: string}} video
+ * @param {OpenVideo} video
  * @returns {Frames}
  */
 function framesOf({ id, revision, footage }) {
   const indices = indicesOf(footage.labelled);
-  /** @type {Map<number, Frame>} */
+  /** @type {Map<number, Promise<Frame | undefined>>} */
   const kept = new Map();
   /** @param {number} index */
-  const load = async (index) => {
-    if (kept.has(index)) return kept.get(index);
+  const fetchFrame = async (index) => {
     /** @type {{revision: string, frame: Frame} | void} */
     const answer = await get("frame", { video: id, frame: index }).catch(report);
     // The masks of other tracks than ours are not shown; the store is about to bring those tracks.
-    if (!answer || answer.revision !== revision) return undefined;
-    kept.set(index, answer.frame);
+    if (answer?.revision === revision) return answer.frame;
+    kept.delete(index);
+    return undefined;
+  };
+  /** @param {number} index */
+  const load = (index) => {
+    const frame = kept.get(index) ?? fetchFrame(index);
+    kept.set(index, frame);
     if (kept.size > KEPT) kept.delete([...kept.keys()][0]);
-    return answer.frame;
+    return frame;
   };
   return { indices, milliseconds: 50, load };
 }

@@ -1,7 +1,7 @@
 // The gallery: a grid of all tracks, of which only the rows on the screen are in the page.
 import { clamp, counted, element, find } from "../report/dom.js";
 import { report } from "./api.js";
-import { button, setOptions } from "./controls.js";
+import { button, setOptions, videoOptions } from "./controls.js";
 import { similarTo, store } from "./store.js";
 import { loadThumbnail } from "./thumbnails.js";
 
@@ -114,6 +114,17 @@ export class Gallery {
     this.#draw();
   }
 
+  /** @returns {boolean} whether the gallery has an unchecked track, which the cursor goes to */
+  nextUnchecked() {
+    const places = [...this.#shown.keys()].filter((index) => !this.#shown[index].checked);
+    if (!places.length) return false;
+    this.#moveTo(places.find((index) => index > this.#cursor) ?? places[0]);
+    this.#selected.clear();
+    this.#touched = true;
+    this.#draw();
+    return true;
+  }
+
   async sortBySimilarity() {
     const examples = this.targets();
     this.#sort.value = "similarity";
@@ -218,7 +229,11 @@ export class Gallery {
     this.#shown = this.#order
       .flatMap((key) => store.tracks.get(key) ?? [])
       .filter((t) => (!name || t.name === name) && (!video || t.video === video) && !(unchecked && t.checked));
-    const kept = this.#shown.filter((track) => this.#selected.get(track.key)?.epoch === track.epoch);
+    const shown = new Set(this.#shown);
+    const kept = [...this.#selected.values()].flatMap(({ key, epoch }) => {
+      const now = store.tracks.get(key);
+      return now?.epoch === epoch && shown.has(now) ? [now] : [];
+    });
     this.#selected = new Map(kept.map((track) => [track.key, track]));
     const moved = this.#shown.findIndex((track) => track.key === current);
     this.#cursor = !this.#touched ? 0 : moved < 0 ? clamp(this.#cursor, 0, this.#shown.length - 1) : moved;
@@ -250,7 +265,7 @@ export class Gallery {
     for (const { name } of store.tracks.values()) counts.set(name, (counts.get(name) ?? 0) + 1);
     const names = [...counts].sort(([a], [b]) => a.localeCompare(b));
     setOptions(this.#classes, [["", "all"], ...names.map(([name, n]) => option(name, n))]);
-    setOptions(this.#videos, [["", "all"], ...[...store.videos.values()].map((v) => option(v.id, v.tracks.length))]);
+    setOptions(this.#videos, [["", "all"], ...videoOptions()]);
   }
 
   #draw() {
@@ -304,12 +319,12 @@ export class Gallery {
     const similarity = this.#similar.looks[track.look];
     /** @type {Record<string, string | undefined>} */
     const values = { size: `${(100 * track.size).toPrecision(2)}%`, similarity: similarity?.toFixed(2) ?? "…" };
-    const title = track.name === "object" ? element("span", track.why.split(";")[0], "why") : element("b", track.name);
+    const name = track.name === "object" ? [] : [element("b", track.name)];
     upper.replaceChildren(
       element("span", `${track.id} · ${track.video}`, "where"),
       element("span", values[this.#sort.value] ?? track.score.toFixed(2), "value"),
     );
-    lower.replaceChildren(title);
+    lower.replaceChildren(...name, element("span", track.why.split(";")[0], "why"));
     tile.title = [
       `${track.video}, track ${track.id}: ${counted(track.frames, "frame")}`,
       ...track.why.split("; "),

@@ -1,12 +1,14 @@
 // The review page: the two views, and the actions and keys that they share.
 import { counted, element, find } from "../report/dom.js";
+import { tell } from "./api.js";
 import { button, caption, press } from "./controls.js";
 import { Editor } from "./editor.js";
 import { Gallery } from "./gallery.js";
 import { Offer, askName } from "./naming.js";
-import { store } from "./store.js";
+import { Queue } from "./queue.js";
+import { isDone, outcome, store } from "./store.js";
 
-/** @import { Action, Card } from "./store.js" */
+/** @import { Action, Card, Job } from "./store.js" */
 
 const gallery = new Gallery(showSelection, openTrack);
 const editor = new Editor(showSelection);
@@ -14,11 +16,20 @@ const offer = new Offer(name);
 /** @type {Gallery | Editor} */
 let view = gallery;
 
-/**
- * Classes on the keys 1 to 9. A new class takes the next key, and no key changes its class.
- * @type {string[]}
- */
-const quick = [];
+const queue = new Queue((job) => {
+  show(editor);
+  void editor.openJob(job);
+});
+const help = find("#help", HTMLDialogElement);
+
+/** The keys 1 to 9, each with the class that the server gives it. */
+const quick = [..."123456789"].map((key) => {
+  const chip = find("#quick").appendChild(element("button"));
+  Object.assign(chip, { hidden: true });
+  chip.dataset.key = key;
+  chip.onclick = () => editor.preset(chip.value) || name(view.targets(), chip.value);
+  return chip;
+});
 
 const needTracks = [
   button("#accept", () => edit({ kind: "accept" }, view.targets(), "Accepted")),
@@ -38,11 +49,29 @@ const needTracks = [
   }),
 ];
 const join = button("#join", () => edit({ kind: "join" }, view.targets(), "Joined"));
-const undo = button("#undo", () => (offer.close(), store.undo()));
+const undo = button("#undo", () => editor.takeBack() || (offer.close(), store.undo()));
 const redo = button("#redo", () => store.redo());
+button("#show-help", () => help.showModal());
+button("#close-help", () => help.close());
+button("#next-unchecked", () => {
+  if (view === gallery ? gallery.nextUnchecked() : editor.nextUnchecked()) return;
+  tell(view === gallery ? "All of these tracks are checked." : "All tracks are checked.");
+});
+button("#next-video", () => {
+  const videos = [...store.videos.values()];
+  const after = videos.findIndex((video) => video.id === editor.video) + 1;
+  const next = [...videos.slice(after), ...videos.slice(0, after)].find((video) => !isDone(video));
+  if (!next) return tell("All videos are complete.");
+  show(editor);
+  void editor.open(next.id);
+});
+button("#to-sample", () => {
+  show(editor, true);
+  void editor.openSample();
+});
 button("#to-gallery", () => show(gallery));
 button("#to-editor", () => {
-  if (view === editor) return;
+  if (view === editor) return show(editor);
   const [track] = gallery.targets();
   const video = gallery.video || editor.video || [...store.videos.keys()][0];
   if (track) openTrack(track);
@@ -75,23 +104,33 @@ async function name(tracks, given) {
 /** @param {Card} track */
 function openTrack(track) {
   show(editor);
-  void editor.open(track.video, track.frame, [track.id]);
+  void editor.openTrack(track);
 }
 
-/** @param {Gallery | Editor} wanted */
-function show(wanted) {
+/**
+ * @param {Gallery | Editor} wanted
+ * @param {boolean} sample whether the player shows the random sample
+ */
+function show(wanted, sample = false) {
   view = wanted;
+  if (!sample) editor.leaveSample();
   if (view === gallery) editor.leave();
   find("#gallery").hidden = find("#gallery-tools").hidden = view !== gallery;
   find("#editor").hidden = view !== editor;
   find("#to-gallery").ariaPressed = String(view === gallery);
-  find("#to-editor").ariaPressed = String(view === editor);
+  find("#to-editor").ariaPressed = String(view === editor && !sample);
+  find("#to-sample").ariaPressed = String(sample);
+  find("footer").hidden = sample;
+  find(view === editor ? "aside" : "#gallery").append(queue.root);
   showSelection();
 }
 
 function showSelection() {
   const tracks = view.targets();
-  for (const one of [...needTracks, ...find("#quick").querySelectorAll("button")]) one.disabled = !tracks.length;
+  for (const one of needTracks) one.disabled = !tracks.length;
+  for (const chip of quick) chip.disabled = !tracks.length && !editor.isAdding;
+  undo.disabled = !store.done.length && !store.saving && !editor.isClicking;
+  redo.disabled = (!store.undone.length && !store.saving) || editor.isClicking;
   join.disabled = tracks.length < 2 || tracks.some((track) => track.video !== tracks[0].video);
   find("#selection").textContent =
     tracks.length === 1 ? `Track ${tracks[0].id}` : `${counted(tracks.length, "track")} selected`;
@@ -104,29 +143,30 @@ function showStatus() {
   const saved = state?.pending ? "Saved; updating the labels…" : "All saved, and in the labels";
   find("#status").textContent = away ? "Not connected" : saving ? "Saving…" : saved;
   find("#status").className = away ? "away" : saving || state?.pending ? "busy" : "";
-  undo.disabled = !store.done.length && !saving;
-  redo.disabled = !store.undone.length && !saving;
+
   if (!state) return;
   document.title = `FlowCut review of ${state.name}`;
   find("#name").textContent = state.name;
   const checked = [...store.tracks.values()].filter((track) => track.checked).length;
-  const { unread, classes } = state.changes;
+  const { unread, keys } = state.changes;
+  const complete = [...store.videos.values()].filter(isDone).length;
   find("#progress").textContent =
-    `${checked.toLocaleString("en")} of ${counted(store.tracks.size, "track")} checked` +
+    `${checked.toLocaleString("en")} of ${counted(store.tracks.size, "track")} checked · ` +
+    `${complete} of ${counted(store.videos.size, "video")} complete` +
     (unread ? `; reading ${counted(unread, "more video")}…` : "");
-  for (const one of classes.filter((known) => !quick.includes(known)).slice(0, 9 - quick.length)) {
-    const chip = find("#quick").appendChild(element("button"));
-    chip.dataset.key = String(quick.push(one));
-    caption(chip, one);
-    chip.onclick = () => name(view.targets(), one);
-  }
+  find("#checked", HTMLProgressElement).value = checked / Math.max(1, store.tracks.size);
+  quick.forEach((chip, i) => {
+    if (chip.value === keys[i]) return;
+    Object.assign(chip, { value: keys[i], hidden: !keys[i] });
+    caption(chip, keys[i]);
+  });
   showSelection();
 }
 
 /** @param {KeyboardEvent} event */
 function obey(event) {
-  if (find("#naming", HTMLDialogElement).open || event.altKey || event.target instanceof HTMLSelectElement)
-    return false;
+  if (help.open && event.key === "?") return (help.close(), true);
+  if (document.querySelector("dialog[open]") || event.altKey || event.target instanceof HTMLSelectElement) return false;
   // A button that was reached by Tab keeps the keys that press it.
   if (event.target instanceof HTMLButtonElement && (event.key === " " || event.key === "Enter")) return false;
   if (event.ctrlKey || event.metaKey) {
@@ -135,7 +175,7 @@ function obey(event) {
   // By Shift alone, so that Caps Lock does not turn "accept" into "accept the screen".
   const letter = event.shiftKey ? event.key.toUpperCase() : event.key.toLowerCase();
   const key = event.key === "Delete" ? "d" : event.key.length === 1 ? letter : event.key;
-  if (press(key) || view.key(event)) return true;
+  if ((event.shiftKey && press(`Shift${key}`)) || press(key) || view.key(event)) return true;
   if (key === "Escape") show(gallery);
   return key === "Escape";
 }
@@ -145,8 +185,19 @@ document.addEventListener("keydown", (event) => obey(event) && event.preventDefa
 document.addEventListener("click", ({ target, detail }) => {
   if (detail && target instanceof Element && target.closest("button")) target.closest("button")?.blur();
 });
-document.addEventListener("change", ({ target }) => target instanceof HTMLSelectElement && target.blur());
+document.addEventListener(
+  "change",
+  ({ target }) =>
+    (target instanceof HTMLSelectElement || target instanceof HTMLInputElement) &&
+    target.type !== "text" &&
+    target.blur(),
+);
 addEventListener("beforeunload", (event) => store.saving && event.preventDefault());
 store.addEventListener("status", showStatus);
+store.addEventListener("saved", (event) => {
+  const job = /** @type {CustomEvent<Job>} */ (event).detail;
+  const selected = view === editor && editor.selectSaved(job);
+  tell(outcome(job) + (selected ? ". It is selected, and N names it." : ` of ${job.video}`));
+});
 show(gallery);
 void store.watch();

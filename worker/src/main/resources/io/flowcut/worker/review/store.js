@@ -1,6 +1,8 @@
 // The tracks as the server has them, and the edits that change them. Requests go one after the other, in the order of the keys pressed.
 import { Refusal, get, post, report, tell } from "./api.js";
 
+/** @import { Place } from "../report/zoom.js" */
+
 /**
  * @typedef {object} Card a track, as VideoCard.java has it
  * @property {number} id
@@ -13,25 +15,41 @@ import { Refusal, get, post, report, tell } from "./api.js";
  * @property {string} why
  * @property {string} look
  * @property {number} frame
+ * @property {{frame: number, place: Place}[]} ends
  * @property {string} video
  * @property {string} key unique among all videos
- * @property {number} epoch that of its video
+ * @property {number} epoch changes when another object gets its number
  *
  * @typedef {object} Cards a video
  * @property {string} id
  * @property {string} revision
  * @property {Card[]} tracks
- * @property {number} epoch counts the changes that did not come from this page
+ * @property {number} complete the share of its frames that are marked as complete
+ *
+ * @typedef {object} Job a marked object, as Propagations.java has it
+ * @property {string} id
+ * @property {string} video
+ * @property {"ADD" | "MEND" | "TAKE"} kind
+ * @property {number} track
+ * @property {number} frame
+ * @property {Place} place
+ * @property {"WAITING" | "RUNNING" | "SAVED" | "FAILED"} state
+ * @property {number} done
+ * @property {number} total
+ * @property {number} saved
+ * @property {number} step
+ * @property {string} problem
  *
  * @typedef {object} State as Review.java has it
  * @property {string} name
- * @property {{version: number, whole: boolean, videos: Cards[], unread: number, classes: string[]}} changes
+ * @property {{version: number, whole: boolean, videos: Cards[], unread: number, classes: string[], keys: string[]}} changes
+ * @property {Job[]} queue
  * @property {boolean} pending
  * @property {string[]} problems
  * @property {number} minSimilarity
  * @property {number} step
  *
- * @typedef {{kind: string} & Record<string, string | number>} Action as Edit.java has it
+ * @typedef {{kind: string} & Record<string, string | number | boolean>} Action as Edit.java has it
  * @typedef {{step: number, text: string, videos: string[]}} Step
  */
 
@@ -41,7 +59,31 @@ import { Refusal, get, post, report, tell } from "./api.js";
  */
 export const keyOf = (video, id) => `${id} ${video}`;
 
-/** Fires "tracks" when tracks have changed, and "status" when anything else has. */
+/** @param {Job} job */
+export const isOpen = (job) => job.state === "WAITING" || job.state === "RUNNING";
+
+/** @param {Job} job one that is saved */
+export function outcome({ kind, track, saved }) {
+  if (kind === "MEND" && saved === track) return `Mended track ${saved}`;
+  return kind === "TAKE"
+    ? `Took track ${saved} out of track ${track}`
+    : `${kind === "ADD" ? "Added" : "Saved as"} track ${saved}`;
+}
+
+/**
+ * A video with how far its review is.
+ * @param {Cards} video
+ */
+export function progressOf({ id, tracks, complete }) {
+  const checked = `${tracks.filter((track) => track.checked).length}/${tracks.length} checked`;
+  if (isDone({ tracks, complete })) return `✓ ${id} · complete`;
+  return `${id} · ${checked}${complete ? `, ${Math.floor(100 * complete)}% complete` : ""}`;
+}
+
+/** @param {Pick<Cards, "tracks" | "complete">} video */
+export const isDone = ({ tracks, complete }) => complete === 1 && tracks.every((track) => track.checked);
+
+/** Fires "tracks" when tracks have changed, "saved" with an object that this page marked, and "status" when anything else has changed. */
 class Store extends EventTarget {
   /** @type {State | undefined} */
   state;
@@ -64,11 +106,20 @@ class Store extends EventTarget {
    * @type {Set<string>}
    */
   #stale = new Set();
+  /**
+   * The objects that this page has put into the queue, until they are saved.
+   * @type {Set<string>}
+   */
+  #marked = new Set();
+  #epochs = 0;
 
   /** Asks for changes now and then, for as long as the page is open. */
   async watch() {
     await this.#enqueue(() => this.#poll());
-    setTimeout(() => this.watch(), this.state?.changes.unread ? 300 : this.state?.pending ? 700 : 2000);
+    setTimeout(
+      () => this.watch(),
+      this.state?.changes.unread ? 300 : this.state?.pending || this.state?.queue.some(isOpen) ? 700 : 2000,
+    );
   }
 
   /**
@@ -81,28 +132,72 @@ class Store extends EventTarget {
    */
   edit(action, tracks, text, video) {
     return this.#save(async () => {
-      /** @type {Map<string, number[]>} */
-      const byVideo = new Map(video ? [[video, []]] : []);
-      for (const track of tracks) {
-        const now = this.tracks.get(track.key);
-        if (now?.look !== track.look || now.epoch !== track.epoch) {
-          throw new Refusal(409, `Nothing was saved: track ${track.id} of ${track.video} has changed in the meantime.`);
-        }
-        if (!byVideo.has(track.video)) byVideo.set(track.video, []);
-        byVideo.get(track.video)?.push(track.id);
-      }
-      const targets = [...byVideo].map(([id, ids]) => ({
-        video: id,
-        revision: this.videos.get(id)?.revision,
-        tracks: ids,
-      }));
+      const videos = [...new Set([...(video ? [video] : []), ...tracks.map((track) => track.video)])];
+      const send = () => {
+        const targets = videos.map((id) => ({
+          video: id,
+          revision: this.videos.get(id)?.revision,
+          tracks: tracks.filter((track) => track.video === id).map((track) => this.#present(track).id),
+        }));
+        return post("edit", { edit: { action, targets }, since: this.#version });
+      };
       /** @type {State} */
-      const state = await post("edit", { edit: { action, targets }, since: this.#version });
-      const videos = [...byVideo.keys()];
-      this.done.push({ step: state.step, text, videos });
+      const state = await send().catch(async (error) => {
+        if (error.status !== 409 || !tracks.length) throw error;
+        // The queue or another tab has changed the video. That is no obstacle if it left these tracks alone.
+        const seen = tracks.map((track) => facts(this.#present(track)));
+        await this.#poll();
+        if (tracks.some((track, i) => facts(this.#present(track)) !== seen[i])) throw error;
+        return send();
+      });
       this.undone = [];
       this.#take(state, videos);
+      this.#remember({ step: state.step, text, videos });
       tell(text);
+    });
+  }
+
+  /**
+   * A track as it is now, unless it is another one than the person saw.
+   * @param {Card} track
+   */
+  #present(track) {
+    const now = this.tracks.get(track.key);
+    if (now?.epoch === track.epoch) return now;
+    throw new Refusal(409, `Nothing was saved: track ${track.id} of ${track.video} has changed in the meantime.`);
+  }
+
+  /** @param {Step} step */
+  #remember(step) {
+    this.done = [...this.done, step].sort((a, b) => a.step - b.step);
+  }
+
+  /**
+   * Puts an object into the queue of propagations, or reports why not.
+   * @param {() => Promise<object>} request as Marked.java has it, once SAM has drawn its mask
+   */
+  async mark(request) {
+    // Edits do not wait behind SAM, but the page must not be closed meanwhile.
+    this.saving++;
+    this.dispatchEvent(new Event("status"));
+    const [asked] = await Promise.allSettled([request()]);
+    this.saving--;
+    return this.#save(async () => {
+      if (asked.status === "rejected") throw asked.reason;
+      this.#marked.add((await post("propagate", asked.value)).id);
+      await this.#poll();
+    });
+  }
+
+  /**
+   * Takes an object out of the queue.
+   * @param {Job} job
+   * @param {boolean} keep whether its masks so far are saved
+   */
+  stop({ id }, keep) {
+    return this.#save(async () => {
+      await post("stop", { id, keep });
+      await this.#poll();
     });
   }
 
@@ -181,6 +276,8 @@ class Store extends EventTarget {
   #take(state, own) {
     const { whole, videos, unread } = state.changes;
     const finished = this.state?.changes.unread !== 0 && !unread;
+    const saved = state.queue.filter((job) => job.state === "SAVED" && this.#marked.delete(job.id));
+    const propagated = [...saved, ...(this.state?.queue.filter(isOpen) ?? [])].map((job) => job.video);
     this.state = state;
     if (whole) this.#stale = new Set(this.videos.keys());
     let changed = false;
@@ -189,8 +286,8 @@ class Store extends EventTarget {
       const before = this.videos.get(video.id);
       this.#stale.delete(video.id);
       if (before?.revision === video.revision) continue;
-      const others = before !== undefined && !own.includes(video.id);
-      this.#put({ ...video, epoch: (before?.epoch ?? 0) + Number(others) });
+      const others = before !== undefined && !own.includes(video.id) && !propagated.includes(video.id);
+      this.#put(video, others);
       changed = true;
       foreign ||= others;
     }
@@ -201,17 +298,27 @@ class Store extends EventTarget {
       changed = true;
     }
     if (changed || finished) this.dispatchEvent(new Event("tracks"));
+    for (const job of saved) {
+      this.#remember({ step: job.step, text: outcome(job), videos: [job.video] });
+      this.dispatchEvent(new CustomEvent("saved", { detail: job }));
+    }
     return foreign;
   }
 
-  /** @param {Cards} video */
-  #put(video) {
+  /**
+   * @param {Cards} video
+   * @param {boolean} foreign whether somebody else has changed it, who may have given a number to another object
+   */
+  #put(video, foreign) {
+    for (const track of video.tracks) {
+      const key = keyOf(video.id, track.id);
+      const before = this.tracks.get(key);
+      const same = before && (!foreign || before.look === track.look || areAlike(before, track));
+      Object.assign(track, { video: video.id, key, epoch: same ? before.epoch : ++this.#epochs });
+    }
     this.#forgetTracks(video.id);
     this.videos.set(video.id, video);
-    for (const track of video.tracks) {
-      Object.assign(track, { video: video.id, key: keyOf(video.id, track.id), epoch: video.epoch });
-      this.tracks.set(track.key, track);
-    }
+    for (const track of video.tracks) this.tracks.set(track.key, track);
   }
 
   /** @param {string} video */
@@ -219,6 +326,24 @@ class Store extends EventTarget {
     for (const track of this.videos.get(video)?.tracks ?? []) this.tracks.delete(track.key);
   }
 }
+
+/**
+ * What an edit of a track changes.
+ * @param {Card} track
+ */
+const facts = ({ look, name, checked, frames }) => JSON.stringify([look, name, checked, frames]);
+
+/**
+ * Whether two states of a track show one object: they begin or end in the same frame, at the same place.
+ * @param {Card} one
+ * @param {Card} other
+ */
+const areAlike = (one, other) =>
+  one.ends.some(({ frame, place }, i) => {
+    const end = other.ends[i];
+    const apart = Math.hypot(place.x - end.place.x, place.y - end.place.y);
+    return frame === end.frame && apart < Math.min(place.width, place.height) / 2;
+  });
 
 export const store = new Store();
 

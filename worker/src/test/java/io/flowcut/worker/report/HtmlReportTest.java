@@ -112,6 +112,7 @@ class HtmlReportTest {
                         List.of(0),
                         v.info().footage(),
                         null,
+                        List.of(),
                         List.of()))
                 .toList();
         String digest = "0".repeat(64);
@@ -125,6 +126,7 @@ class HtmlReportTest {
                 12.5,
                 3.2,
                 new Counts(videos.size(), 1, 40, 40, 1, 0),
+                null,
                 null,
                 new RunSummary.Digests(digest, digest, digest, digest),
                 List.of(),

@@ -104,6 +104,26 @@ final class Browser implements AutoCloseable {
         (shift ? actions.keyDown(Keys.SHIFT).click().keyUp(Keys.SHIFT) : actions.click()).perform();
     }
 
+    /** Drags over the player's frame between two places, given in shares of its width and height. */
+    void dragInFrame(double x, double y, double toX, double toY) {
+        WebElement canvas = driver.findElement(By.id("canvas"));
+        Dimension size = canvas.getSize();
+        new Actions(driver)
+                .moveToElement(canvas, (int) ((x - 0.5) * size.getWidth()), (int) ((y - 0.5) * size.getHeight()))
+                .clickAndHold()
+                .moveByOffset((int) ((toX - x) * size.getWidth()), (int) ((toY - y) * size.getHeight()))
+                .release()
+                .perform();
+    }
+
+    void typeWithControl(CharSequence key) {
+        new Actions(driver)
+                .keyDown(Keys.CONTROL)
+                .sendKeys(key)
+                .keyUp(Keys.CONTROL)
+                .perform();
+    }
+
     void type(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();
     }

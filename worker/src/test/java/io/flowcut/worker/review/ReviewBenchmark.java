@@ -248,7 +248,7 @@ class ReviewBenchmark {
         Reviewed review = serve(out);
         Map<String, List<Timed<Double>>> results = new LinkedHashMap<>();
         try {
-            timed(() -> ask(review, new ClickTool.Prompt("blackswan", 1, 0, List.of(), 0), true))
+            timed(() -> ask(review, new ClickTool.Prompt("blackswan", 1, 0, List.of(), List.of(), "", 0), true))
                     .print("loading SAM");
             for (String video : clips().stream().map(ReviewBenchmark::name).toList()) {
                 List<Rle> objects = truth(video, 0);
@@ -261,13 +261,12 @@ class ReviewBenchmark {
             }
             double[] place = ReviewPageTest.middle(truth("libby", 0).get(0));
             ClickTool.Prompt dog = new ClickTool.Prompt(
-                    "libby", 0, 0, List.of(new Click((float) place[0], (float) place[1], true)), 0);
-            JsonNode propagation = json(review.post("propagate", new Review.Propagate(dog, 0, LENGTH)));
-            for (int frame = 0; frame < LENGTH; frame++) {
-                Rle wanted = truth("libby", frame).get(0);
-                results.computeIfAbsent("propagating, a frame", key -> new ArrayList<>())
-                        .add(timed(() -> iou(json(review.post("next", propagation)), wanted)));
-            }
+                    "libby", 0, 0, List.of(new Click((float) place[0], (float) place[1], true)), List.of(), "", 0);
+            String answer = ask(review, dog, false).get("id").asText();
+            json(review.post("propagate", new Marked.Request("libby", answer, Marked.Kind.ADD, 0, "", 0, LENGTH)));
+            until(
+                    "propagating " + LENGTH + " frames",
+                    () -> review.state().at("/queue/0/state").asText().equals("SAVED"));
         } finally {
             stop();
         }
@@ -288,8 +287,8 @@ class ReviewBenchmark {
         double[] place = ReviewPageTest.middle(clicked);
         List<Click> click = List.of(new Click((float) place[0], (float) place[1], adds));
         for (String step : List.of("encoding", "first mask", "final mask")) {
-            ClickTool.Prompt prompt =
-                    new ClickTool.Prompt(video, 0, adds ? 0 : 1, step.equals("encoding") ? List.of() : click, 0);
+            ClickTool.Prompt prompt = new ClickTool.Prompt(
+                    video, 0, adds ? 0 : 1, step.equals("encoding") ? List.of() : click, List.of(), "", 0);
             results.computeIfAbsent((adds ? "add: " : "mend: ") + step, key -> new ArrayList<>())
                     .add(timed(() -> iou(ask(review, prompt, !step.equals("final mask")), wanted)));
         }

@@ -35,7 +35,7 @@ class ReviewBesideRunsTest {
     }
 
     /** The last line: on the class path of the tests, Logback reports its own start before it. */
-    private static URI address(ProgramProcess server) {
+    static URI address(ProgramProcess server) {
         return URI.create(server.out().lines().reduce("", (earlier, line) -> line));
     }
 

@@ -13,10 +13,15 @@ import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.worker.service.ProgramProcess;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.StandardOpenOption;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +39,10 @@ class ReviewPageTest {
     private static final String HOSTILE = "<img src=x onerror=alert(1)>";
 
     private static Browser browser;
+
+    /** The model cache of the tests that need SAM. */
+    @TempDir
+    static Path withSam;
 
     @TempDir
     Path folder;
@@ -201,6 +210,8 @@ class ReviewPageTest {
             browser.await(".track", "2 frames");
             browser.type(Keys.ARROW_RIGHT, Keys.ARROW_RIGHT);
             browser.await("#frame", "(5/6)");
+            browser.type("0");
+            browser.await("#whole", "1.0×");
             double[] place = middle(mask(3, 4));
             browser.clickFrame(place[0], place[1], true);
             browser.type("j");
@@ -233,65 +244,237 @@ class ReviewPageTest {
         }
     }
 
-    private void clickAndPropagate(Rle object, boolean negative) throws Exception {
-        double[] place = middle(object);
-        browser.clickFrame(place[0], place[1], negative);
-        browser.await("#propagate:enabled", "Propagate");
-        browser.type(Keys.ENTER);
-        browser.await("#propagation", "");
-        // Each frame gets the whole patience, since PyTorch is very slow on a busy machine.
-        for (List<String> shown = browser.texts("#click-state");
-                !shown.isEmpty();
-                shown = browser.texts("#click-state")) {
-            List<String> progress = shown;
-            Reviewed.await(
-                    "progress after " + progress,
-                    () -> !browser.texts("#click-state").equals(progress));
-            assertThat(browser.texts("#toast.failure")).isEmpty();
+    @Test
+    void theKeysOfClassesOutlastTheServerAndASelectionOutlastsAnEditInAnotherTab() throws Exception {
+        try (Reviewed review = open()) {
+            browser.click(tile(FIRST, 1));
+            browser.click(tile(SECOND, 1));
+            review.edit(new Edit.Name("zebra"), FIRST, 2);
+            review.edit(new Edit.Cut(5, 6), SECOND, 1);
+            review.edit(new Edit.Name("ant"), SECOND, 2);
+            browser.awaitCount(".tile.sure", 3);
+            assertThat(browser.texts("#selection")).containsExactly("2 tracks selected");
+            assertThat(browser.texts("#quick button")).containsExactly("zebra1", "ant2");
+
+            // The page may not have seen this edit yet, which does not concern its tracks.
+            review.edit(new Edit.Cut(0, 1), FIRST, 2);
+            browser.type("1");
+            browser.await("#toast", "Named 2 tracks “zebra”");
         }
-        awaitLabels();
+        try (Reviewed review = open()) {
+            browser.await("#quick button", "ant");
+            assertThat(browser.texts("#quick button")).containsExactly("zebra1", "ant2");
+        }
     }
 
     @Test
-    void oneClickAddsAMissedObjectAndOneNegativeClickMendsAMaskOfTwo() throws Exception {
-        String sam = "facebook/sam2.1-hiera-tiny";
-        // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
-        // cache.
-        new HuggingFaceHub(HubOptions.of(System.getenv()))
-                .fetch(
-                        sam,
-                        "main",
-                        List.of("config.json", "preprocessor_config.json", "model.safetensors"),
-                        Progress.NONE);
-        succeed("models", "add", sam, "--set", "models.cache=" + folder.resolve("models"));
-        // A green hexagon in front of a square.
-        Rle square = mask(1, 0);
-        Rle hexagon = mask(2, 0);
-        Rle atTheEnd = mask(2, 5);
-        List<Rle> other = new ArrayList<>();
-        for (int frame = 0; frame < 6; frame++) {
-            other.add(mask(1, frame));
-        }
+    void thePlayerZoomsSwapsTwoTracksAndSaysWhenTheWorkIsDone() throws Exception {
+        List<Rle> before = List.of(mask(1, 2), mask(2, 3));
         try (Reviewed review = open()) {
+            play(FIRST, 1);
+            browser.type(Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, "+", "+");
+            browser.await("#frame", "(4/6)");
+            browser.dragInFrame(0.1, 0.1, 0.95, 0.95);
+            assertThat(browser.texts("#selection"))
+                    .as("moving the image is no click")
+                    .containsExactly("Track 1");
+            browser.type("0");
+            browser.await("#whole", "1.0×");
+            double[] place = middle(mask(2, 3));
+            browser.clickFrame(place[0], place[1], true);
+            browser.type("w");
+            browser.await("#progress", "2 of 4 tracks checked · 0 of 2 videos complete");
+
+            browser.type("[", "k");
+            browser.await("#videos", "50% complete");
+            browser.await("#complete", "Mark the video as complete");
+            browser.type("k");
+            browser.await("#progress", "1 of 2 videos complete");
+            browser.type("z");
+            browser.await("#progress", "0 of 2 videos complete");
+            browser.type("u");
+            Reviewed.await("the second video", () -> SECOND.equals(browser.run("return videos.value")));
+            browser.type("?");
+            browser.await("#help", "next unchecked track");
+        }
+        assertThat(List.of(mask(1, 2), mask(1, 3))).isEqualTo(before);
+        assertThat(Labels.json(out.resolve("run.json")).at("/videos/0/complete"))
+                .hasToString("[{\"first\":3,\"end\":6}]");
+    }
+
+    @Test
+    void verdictsOnARandomSampleGiveAnEstimateInTheSummaryAndTheReport() throws Exception {
+        try (Reviewed review = open()) {
+            browser.click("#to-sample");
+            int judged = 0;
+            for (String key : List.of("y", "n", "z", "y", "y", "n")) {
+                browser.await("#right:enabled", "");
+                browser.type(key);
+                judged += key.equals("z") ? -1 : 1;
+                browser.await("#sample-tracks", judged + "/4");
+            }
+            browser.await("#sample-end", "");
+            browser.click("#sample-frames");
+            browser.await("#counted:enabled", "Nothing is missed");
+            browser.clickFrame(0.5, 0.5, false);
+            browser.type(Keys.ENTER);
+            browser.await("#estimate", "missed objects is 33%");
+        }
+        assertThat(Labels.json(out.resolve("run.json"))
+                        .at("/estimate/precision/value")
+                        .asDouble())
+                .isEqualTo(0.75);
+        browser.open(out.resolve("report.html").toUri());
+        browser.await("#estimate", "The precision of the tracks is 75% (95% interval 30% to 96%, from 4 tracks).");
+    }
+
+    /** The setting of a model cache that has SAM. */
+    private static String sam() {
+        String setting = "models.cache=" + withSam;
+        if (withSam.toFile().list().length == 0) {
+            String sam = "facebook/sam2.1-hiera-tiny";
+            // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
+            // cache.
+            new HuggingFaceHub(HubOptions.of(System.getenv()))
+                    .fetch(
+                            sam,
+                            "main",
+                            List.of("config.json", "preprocessor_config.json", "model.safetensors"),
+                            Progress.NONE);
+            succeed("models", "add", sam, "--set", setting);
+        }
+        return setting;
+    }
+
+    private static void click(Rle object, boolean negative) throws Exception {
+        double[] place = middle(object);
+        browser.clickFrame(place[0], place[1], negative);
+        awaitSam();
+    }
+
+    private static void awaitSam() throws Exception {
+        browser.await("#editor:not(.thinking) #propagate:enabled", "Propagate");
+    }
+
+    /** Each frame gets the whole patience, since PyTorch is very slow on a busy machine. */
+    private static void awaitSaved(Reviewed review, int objects) throws Exception {
+        for (JsonNode queue = review.state().get("queue");
+                !Collections.nCopies(objects, "SAVED").equals(queue.findValuesAsText("state"));
+                queue = review.state().get("queue")) {
+            JsonNode before = queue;
+            assertThat(queue.findValuesAsText("problem")).allMatch(String::isEmpty);
+            Reviewed.await(
+                    "progress after " + before,
+                    () -> !review.state().get("queue").equals(before));
+        }
+        review.awaitLabels();
+    }
+
+    /** The latest prompt that the page has sent, and the mask that it got for it. */
+    private static JsonNode lastAnswer() throws IOException {
+        return Json.COMPACT.readTree(String.valueOf(browser.run("return JSON.stringify(window.last)")));
+    }
+
+    @Test
+    void aDraggedBoxIsAPromptAChosenAnswerIsRefinedAndUndoTakesClicksBack() throws Exception {
+        Rle hexagon = mask(2, 0);
+        try (Reviewed review = open(sam())) {
+            browser.run("""
+const ask = fetch;
+window.fetch = async (url, options) => {
+  const response = await ask(url, options);
+  if (url === 'api/mask') window.last = { ...JSON.parse(options.body), ...await response.clone().json() };
+  return response;
+};""");
             play(FIRST, 2);
             browser.type("d");
             browser.awaitCount(".track", 1);
+            browser.type("0", "c");
+            browser.await("#whole", "1.0×");
 
-            browser.type("c");
-            clickAndPropagate(hexagon, false);
-            assertThat(mask(2, 5).iou(atTheEnd)).isGreaterThan(0.8);
-            for (int frame = 0; frame < other.size(); frame++) {
-                assertThat(mask(1, frame))
-                        .as("the other track gives up the pixels of the new one, and only those")
-                        .isEqualTo(other.get(frame).without(mask(2, frame)));
-            }
+            click(hexagon, false);
+            browser.type(Keys.TAB);
+            awaitSam();
+            String chosen = lastAnswer().get("id").asText();
+            click(hexagon, false);
+            assertThat(lastAnswer().at("/prompt/chosen").asText()).isEqualTo(chosen);
 
+            browser.typeWithControl("z");
+            awaitSam();
+            assertThat(lastAnswer().at("/prompt/clicks")).hasSize(1);
+            assertThat(lastAnswer().at("/prompt/choice").asInt()).isEqualTo(1);
+            assertThat(review.video(FIRST).get("tracks"))
+                    .as("the deletion stays")
+                    .hasSize(1);
+
+            Place box = Place.of(hexagon.box(), hexagon.width(), hexagon.height());
+            browser.dragInFrame(box.x(), box.y(), box.x() + box.width(), box.y() + box.height());
+            awaitSam();
+            assertThat(lastAnswer().at("/prompt/clicks")).isEmpty();
+            browser.type(".");
+            browser.await("#selection", "Track 2");
+            browser.type("n", "nut", Keys.ENTER);
+            browser.await(".track", "nut");
+        }
+        assertThat(seen(2)).isEqualTo("x.....");
+        assertThat(mask(2, 0).iou(hexagon)).isGreaterThan(0.8);
+    }
+
+    @Test
+    void markedObjectsWaitInAQueueThatAKilledServerGoesOnWith() throws Exception {
+        // A green hexagon in front of a square, which are one track here.
+        Rle square = mask(1, 0);
+        Rle hexagon = mask(2, 0);
+        List<Rle> atTheEnd = List.of(mask(1, 5), mask(2, 5));
+        List<String> serve = List.of("review", out.toString(), "--serve", "--set", sam());
+        try (ProgramProcess killed =
+                ProgramProcess.start(folder, "killed", Map.of(), serve).await("http://127")) {
+            Reviewed review = new Reviewed(ReviewBesideRunsTest.address(killed));
             review.edit(new Edit.Join(), FIRST, 1, 2);
-            browser.awaitCount(".track", 1);
-            browser.typeWithShift(Keys.ARROW_LEFT);
-            browser.await("#frame", "(1/6)");
-            browser.type(Keys.ARROW_DOWN, "m");
-            clickAndPropagate(square, true);
+            // No object can be saved while another run has the folder.
+            review.awaitLabels();
+            try (FileChannel lock = FileChannel.open(out.resolve(OutputNames.LOCK), StandardOpenOption.WRITE)) {
+                lock.lock();
+                browser.open(review.address);
+                play(FIRST, 1);
+                browser.type("0", "t");
+                browser.await("#whole", "1.0×");
+                click(hexagon, false);
+                browser.type(Keys.ENTER, "c");
+                click(square, false);
+                browser.type(Keys.ENTER);
+                browser.awaitCount("#queue li", 2);
+                browser.typeWithShift("u");
+                browser.click("#queue .waiting:last-child .drop");
+                browser.awaitCount("#queue li", 1);
+                killed.kill();
+            }
+        }
+        try (Reviewed review = new Reviewed(out.toString(), sam())) {
+            awaitSaved(review, 1);
+            assertThat(tracks(annotations, FIRST)).containsOnlyKeys(1, 2);
+            assertThat(mask(1, 5).iou(atTheEnd.get(0))).isGreaterThan(0.7);
+            assertThat(mask(2, 5).iou(atTheEnd.get(1))).isGreaterThan(0.8);
+        }
+        assertThat(out.resolve(OutputNames.REVIEW).resolve("queue")).isEmptyDirectory();
+    }
+
+    @Test
+    void aNegativeClickOnALaterFrameMendsAMaskOfTwoFromThereOn() throws Exception {
+        Rle square = mask(1, 4);
+        Rle atTheEnd = mask(2, 5);
+        Rle both = Rle.merge(List.of(mask(1, 3), mask(2, 3)), false);
+        try (Reviewed review = open(sam())) {
+            review.edit(new Edit.Join(), FIRST, 1, 2);
+            browser.awaitCount(".tile", 3);
+            play(FIRST, 1);
+            browser.type("0", Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT);
+            browser.await("#frame", "(5/6)");
+            browser.type("m");
+            click(square, true);
+            browser.type(Keys.ENTER);
+            awaitSaved(review, 1);
+            assertThat(mask(1, 3)).isEqualTo(both);
             assertThat(mask(1, 5).iou(atTheEnd)).isGreaterThan(0.8);
         }
     }

@@ -11,6 +11,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.FileArtifactStore;
 import io.flowcut.activities.storage.JsonLines;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.config.ConfigLoader;
@@ -104,7 +105,7 @@ class LargeResultTest {
                 RunFolder.Staging staging = out.stage(storage)) {
             SummaryBuilder summaries = new SummaryBuilder("large", config, "motion", staging);
             Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
-            RunSummary summary = summaries.build(result, store, Instant.now(), Instant.now());
+            RunSummary summary = summaries.build(result, storage, Location.of(out.uri()), Instant.now(), Instant.now());
             new HtmlReport(info -> new BlackFrame(), id -> Corrections.NONE, done -> {})
                     .write(out.local(), summary, labelled, store);
             staging.write("run.json", summaries.json(summary));

@@ -3,6 +3,7 @@ package io.flowcut.worker.tracking;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.dataset.Estimate;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.mlflow.Outbox;
@@ -36,6 +37,7 @@ class RunTrackingTest {
             12.5,
             3.2,
             new Counts(2, 0, 40, 60, 3, 70),
+            null,
             null,
             new RunSummary.Digests(DIGEST, DIGEST, DIGEST, DIGEST),
             List.of(new RunSummary.Model("flow", "raft-large", DIGEST, "PyTorch", "fp32", false)),
@@ -71,6 +73,23 @@ class RunTrackingTest {
                 .containsEntry("flowcut.models.flow", "raft-large PyTorch fp32 " + DIGEST);
         assertThat(((MetricsLogged) events.get(2).event()).points())
                 .contains(new MetricPoint("steps/flow/seconds", 3.5, 1795478412500L, 13));
+    }
+
+    @Test
+    void theEstimateOfAReviewGoesToTheRunOfItsLabelsOnce() {
+        RunTracking tracking = new RunTracking(Map.of());
+        tracking.record(Location.of(out), StorageConfig.DEFAULT, SUMMARY);
+        Estimate estimate = new Estimate("2026-01-02", Estimate.Share.of(9, 10), null);
+        for (int review = 0; review < 2; review++) {
+            assertThat(tracking.record(Location.of(out), StorageConfig.DEFAULT, estimate))
+                    .isEmpty();
+        }
+        Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
+        List<Outbox.Entry> events = outbox.pending(outbox.runs().get(0));
+        assertThat(events).hasSize(8);
+        assertThat(((MetricsLogged) events.get(7).event()).points())
+                .hasSize(4)
+                .anyMatch(point -> point.key().equals("estimate/precision") && point.value() == 0.9);
     }
 
     @Test

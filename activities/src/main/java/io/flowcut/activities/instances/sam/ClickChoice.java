@@ -7,6 +7,7 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -51,19 +52,25 @@ final class ClickChoice {
 
     /** Lets SAM encode what the first click will need. */
     void prepare(int frame, Optional<Rle> earlier) {
-        segmenter.propose(crop(frame, earlier, List.of()), Prompt.point(0, 0));
+        segmenter.propose(crop(frame, earlier.map(Rle::box), List.of(), List.of()), Prompt.point(0, 0));
     }
 
     /**
      * The object that clicks mean.
      *
+     * @param box two opposite corners of a box around it, or none
      * @param earlier the mask that they mend, which is not empty
      * @param choice 0 for the likeliest answer, then its alternatives in turn
      */
-    Optional<SamMask> first(int frame, List<Click> clicks, Optional<Rle> earlier, int choice) {
-        Crop crop = crop(frame, earlier, clicks);
+    Optional<SamMask> first(int frame, List<Click> clicks, List<Click> box, Optional<Rle> earlier, int choice) {
+        // A box says how large the object is, so it gets its closer look at once.
+        Crop crop = crop(
+                frame,
+                earlier.map(Rle::box).or(() -> box.stream().map(this::pixel).reduce(Box::with)),
+                clicks,
+                box);
         Optional<Rle> kept = earlier.map(mask -> kept(crop, within(crop, mask), clicks));
-        List<Answer> answers = answers(crop, clicks, kept);
+        List<Answer> answers = answers(crop, clicks, box, kept);
         return answers.isEmpty() ? Optional.empty() : mask(crop, answers.get(Math.floorMod(choice, answers.size())));
     }
 
@@ -73,21 +80,41 @@ final class ClickChoice {
     }
 
     /** The same object in a crop of its own, which SAM has to encode first. */
-    SamMask closer(SamMask rough, List<Click> clicks) {
-        Crop better = crop(rough.frame(), Optional.of(rough.mask()), clicks);
-        return answers(better, clicks, Optional.of(within(better, rough.mask()))).stream()
+    SamMask closer(SamMask rough, List<Click> clicks, List<Click> box) {
+        Crop better = crop(rough.frame(), Optional.of(rough.mask().box()), clicks, box);
+        return answers(better, clicks, box, Optional.of(within(better, rough.mask()))).stream()
                 .findFirst()
                 .flatMap(answer -> mask(better, answer))
                 .orElse(rough);
+    }
+
+    /** A mask that is known, as if SAM had drawn it. What the object is as a whole comes from SAM's answer that is most like it. */
+    SamMask given(int frame, Rle mask) {
+        Crop crop = crops.of(frame, mask.box());
+        Rle small = within(crop, mask);
+        Box box = small.box();
+        Prompt prompt = Prompt.box(4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom());
+        Proposal alike = segmenter.propose(crop, prompt).stream()
+                .map(proposal -> answer(proposal, List.of()))
+                .max(Comparator.comparingDouble(answer -> answer.mask().iou(small)))
+                .orElseThrow()
+                .proposal();
+        float[] logits = new float[alike.logits().length];
+        Arrays.fill(logits, -SamMask.SUREST);
+        small.forEachPixel(pixel -> logits[pixel] = SamMask.SUREST);
+        return crops.mask(crop, new Proposal(logits, 1, SamMask.SUREST, alike.pointer()));
     }
 
     private Optional<SamMask> mask(Crop crop, Answer answer) {
         return Optional.of(crops.mask(crop, answer.proposal())).filter(SamMask::isSeen);
     }
 
-    private Crop crop(int frame, Optional<Rle> object, List<Click> clicks) {
-        return object.map(
-                        mask -> crops.of(frame, clicks.stream().map(this::pixel).reduce(mask.box(), Box::with)))
+    private Crop crop(int frame, Optional<Box> object, List<Click> clicks, List<Click> box) {
+        return object.map(known -> crops.of(
+                        frame,
+                        Stream.concat(clicks.stream(), box.stream())
+                                .map(this::pixel)
+                                .reduce(known, Box::with)))
                 .orElseGet(() -> crops.whole(frame));
     }
 
@@ -112,7 +139,7 @@ final class ClickChoice {
                             wanted.stream(), Stream.of(point(crop, click).inverted()))
                     .toList();
             Rle before = rest;
-            rest = ask(crop, unwanted, unwanted)
+            rest = ask(crop, unwanted, List.of(), unwanted)
                     .filter(answer -> answer.missed() == 0
                             && Rle.intersection(answer.mask(), before) < MOST_TAKEN * before.area())
                     .max(Comparator.comparingDouble(ClickChoice::wholeness))
@@ -132,19 +159,20 @@ final class ClickChoice {
      *
      * @param like what the object looks like so far, at the size of the logits
      */
-    private List<Answer> answers(Crop crop, List<Click> clicks, Optional<Rle> like) {
+    private List<Answer> answers(Crop crop, List<Click> clicks, List<Click> box, Optional<Rle> like) {
+        List<Point> corners = box.stream().map(corner -> point(crop, corner)).toList();
         List<Point> points = clicks.stream().map(click -> point(crop, click)).toList();
         List<Point> anchors = like.map(ClickChoice::anchors).orElse(List.of());
         ToDoubleFunction<Answer> weight = answer -> like.map(
                         mask -> answer.mask().iou(mask) * answer.proposal().score())
-                .orElseGet(() -> wholeness(answer));
+                .orElseGet(() -> corners.isEmpty() ? wholeness(answer) : fit(answer, corners));
         List<Answer> distinct = new ArrayList<>();
         Stream.concat(Stream.of(0), ANCHORS.stream())
                 .map(count -> Stream.concat(anchors.stream().limit(count), points.stream())
                         .toList())
-                .filter(prompt -> prompt.stream().anyMatch(Point::on))
+                .filter(prompt -> !corners.isEmpty() || prompt.stream().anyMatch(Point::on))
                 .distinct()
-                .flatMap(prompt -> ask(crop, prompt, points))
+                .flatMap(prompt -> ask(crop, prompt, corners, points))
                 .sorted(Comparator.comparingLong(Answer::missed)
                         .thenComparing(Comparator.comparingDouble(weight).reversed()))
                 .forEachOrdered(answer -> {
@@ -156,9 +184,18 @@ final class ClickChoice {
         return distinct;
     }
 
+    /** People draw a box closely around the object. */
+    private static double fit(Answer answer, List<Point> corners) {
+        Box box = corners.stream()
+                .map(corner -> new Box(cell(corner.x()), cell(corner.y()), 1, 1))
+                .reduce(Box::with)
+                .orElseThrow();
+        return answer.mask().box().iou(box) * answer.proposal().score();
+    }
+
     /** @param clicks what the answers are held against */
-    private Stream<Answer> ask(Crop crop, List<Point> prompt, List<Point> clicks) {
-        return segmenter.propose(crop, prompt(prompt)).stream()
+    private Stream<Answer> ask(Crop crop, List<Point> prompt, List<Point> corners, List<Point> clicks) {
+        return segmenter.propose(crop, prompt(prompt, corners)).stream()
                 .map(proposal -> answer(proposal, clicks))
                 .filter(answer ->
                         answer.proposal().presence() > 0 && answer.mask().area() > 0);
@@ -182,13 +219,21 @@ final class ClickChoice {
                 click.on());
     }
 
-    private static Prompt prompt(List<Point> points) {
+    private static Prompt prompt(List<Point> clicks, List<Point> corners) {
+        List<Point> points = new ArrayList<>(clicks);
+        if (!corners.isEmpty()) {
+            Point one = corners.get(0);
+            Point other = corners.get(1);
+            points.add(new Point(Math.min(one.x(), other.x()), Math.min(one.y(), other.y()), true));
+            points.add(new Point(Math.max(one.x(), other.x()), Math.max(one.y(), other.y()), true));
+        }
         float[] places = new float[2 * points.size()];
         int[] labels = new int[points.size()];
         for (int i = 0; i < labels.length; i++) {
             places[2 * i] = points.get(i).x();
             places[2 * i + 1] = points.get(i).y();
-            labels[i] = points.get(i).on() ? Prompt.ON : Prompt.OFF;
+            int ofClick = points.get(i).on() ? Prompt.ON : Prompt.OFF;
+            labels[i] = i < clicks.size() ? ofClick : i == clicks.size() ? Prompt.TOP_LEFT : Prompt.BOTTOM_RIGHT;
         }
         return new Prompt(places, labels);
     }

@@ -24,10 +24,15 @@ public final class ClickTracker implements AutoCloseable {
     /**
      * What a person did in one frame.
      *
+     * @param box two opposite corners of a box around the object, or none
      * @param earlier the mask that the clicks mend, at any size; empty for a new object
      * @param choice 0 for SAM's likeliest answer, then its alternatives in turn
      */
-    public record Clicks(int frame, List<Click> points, Optional<Rle> earlier, int choice) {}
+    public record Clicks(int frame, List<Click> points, List<Click> box, Optional<Rle> earlier, int choice) {
+        public Clicks(int frame, List<Click> points, Optional<Rle> earlier, int choice) {
+            this(frame, points, List.of(), earlier, choice);
+        }
+    }
 
     /** @param rough whether a closer look, which takes about a second, would give a finer mask */
     public record Answer(Rle mask, boolean rough) {}
@@ -60,15 +65,21 @@ public final class ClickTracker implements AutoCloseable {
         return seed(clicks, false).map(seed -> new Propagation(search, seed, range));
     }
 
+    /** The same for a mask that is known, at any size. */
+    public Propagation propagate(int frame, Rle mask, FrameRange range) {
+        return new Propagation(search, choice.given(frame, mask.resized(width, height)), range);
+    }
+
     private Optional<SamMask> seed(Clicks clicks, boolean quick) {
         Optional<Rle> earlier =
                 clicks.earlier().map(mask -> mask.resized(width, height)).filter(mask -> mask.area() > 0);
-        if (clicks.points().isEmpty()) {
+        if (clicks.points().isEmpty() && clicks.box().isEmpty()) {
             choice.prepare(clicks.frame(), earlier);
             return Optional.empty();
         }
-        return choice.first(clicks.frame(), clicks.points(), earlier, clicks.choice())
-                .map(mask -> quick || !choice.isRough(mask) ? mask : choice.closer(mask, clicks.points()));
+        return choice.first(clicks.frame(), clicks.points(), clicks.box(), earlier, clicks.choice())
+                .map(mask ->
+                        quick || !choice.isRough(mask) ? mask : choice.closer(mask, clicks.points(), clicks.box()));
     }
 
     @Override

@@ -76,6 +76,37 @@ class TrackEditsTest {
     }
 
     @Test
+    void swappingExchangesTheMasksFromAFrameOnAndLeavesTheClasses() {
+        Track car = new Track(1, 0.5, track(1, 0, 0, 4).masks(), new TrackClass("car", 0.7));
+        List<Track> found = List.of(car, new Track(2, 0.5, track(2, 30, 1, 6).masks(), new TrackClass("bus", 0.7)));
+        List<Track> swapped = edit(found, Corrections.NONE, edits -> edits.swap(List.of(1, 2), 2))
+                .apply(found);
+        assertThat(swapped).extracting(Track::className).containsExactly("car", "bus");
+        assertThat(swapped.get(0).masks())
+                .extracting(mask -> mask.mask().box().left())
+                .containsExactly(0, 0, 30, 30, 30, 30);
+        assertThat(swapped.get(1).masks())
+                .extracting(mask -> mask.mask().box().left())
+                .containsExactly(30, 0, 0);
+    }
+
+    @Test
+    void anObjectThatIsTakenOutLeavesNoSliverAndIsKnownByItsMasksAfterwards() {
+        List<Track> found = List.of(track(1, 0, 0, 3));
+        Map<Integer, Rle> drawn = Map.of(0, square(5), 1, square(1));
+        TrackEdits edits = new TrackEdits(found, Corrections.NONE);
+        assertThat(edits.withExactly(drawn)).isEmpty();
+        assertThat(edits.takeOut(1, drawn)).isEqualTo(2);
+        assertThat(edits.corrections().apply(found).get(0).masks())
+                .extracting(TrackMask::frame, mask -> mask.mask().area())
+                .containsExactly(tuple(0, 50L), tuple(2, 100L));
+        assertThat(edits.withExactly(drawn)).contains(2);
+        assertThat(edits.showing(new TrackMask(1, square(0), 1), 1))
+                .as("under another number now")
+                .contains(2);
+    }
+
+    @Test
     void splittingAndCuttingKeepTheLayersOfCvat() {
         List<Track> found = List.of(track(1, 0, 0, 6));
         Corrections layered = new Corrections(

@@ -45,7 +45,7 @@ class ClicksTest {
     private Rle chosen(Click click, Optional<Rle> earlier, int choice) {
         List<Proposal> proposals = List.of(proposal(RIDER, 0.95f), proposal(HORSE, 0.9f), proposal(BOTH, 0.92f));
         return new ClickChoice(new Answers(proposals, frame -> true), crops, SIDE, SIDE)
-                .first(0, List.of(click), earlier, choice)
+                .first(0, List.of(click), List.of(), earlier, choice)
                 .orElseThrow()
                 .mask();
     }
@@ -54,6 +54,17 @@ class ClicksTest {
     void aClickMeansTheWholeObjectAndItsAlternativeIsThePart() {
         assertThat(chosen(ON_RIDER, Optional.empty(), 0)).isEqualTo(BOTH);
         assertThat(chosen(ON_RIDER, Optional.empty(), 1)).isEqualTo(RIDER);
+    }
+
+    @Test
+    void aBoxMeansTheAnswerThatFillsItFromWhicheverCornerItIsDrawn() {
+        List<Proposal> proposals = List.of(proposal(RIDER, 0.95f), proposal(HORSE, 0.9f), proposal(BOTH, 0.92f));
+        ClickChoice choice = new ClickChoice(new Answers(proposals, frame -> true), crops, SIDE, SIDE);
+        List<Click> box = List.of(new Click(0.98f, 0.98f, true), new Click(0.02f, 0.35f, true));
+        assertThat(choice.first(0, List.of(), box, Optional.empty(), 0)
+                        .orElseThrow()
+                        .mask())
+                .isEqualTo(HORSE);
     }
 
     @Test

@@ -1,0 +1,93 @@
+// The objects that wait for propagation, and the last ones that were saved.
+import { element, find } from "../report/dom.js";
+import { isOpen, outcome, store } from "./store.js";
+
+/** @import { Job } from "./store.js" */
+
+/** Saved objects that are listed. */
+const SAVED = 3;
+
+export class Queue {
+  root = find("#queue");
+  /**
+   * Rows are kept, so that a button does not vanish under the mouse.
+   * @type {Map<string, HTMLElement>}
+   */
+  #rows = new Map();
+  /** When the running object was first seen, and how far it was. */
+  #pace = { id: "", time: 0, done: 0 };
+  #onShow;
+
+  /** @param {(job: Job) => void} onShow shows an object in the player */
+  constructor(onShow) {
+    this.#onShow = onShow;
+    store.addEventListener("status", () => this.#update());
+  }
+
+  #update() {
+    const all = store.state?.queue ?? [];
+    const jobs = [
+      ...all.filter((job) => job.state !== "SAVED"),
+      ...all
+        .filter((job) => job.state === "SAVED")
+        .slice(-SAVED)
+        .reverse(),
+    ];
+    const open = all.filter(isOpen).length;
+    this.root.hidden = !jobs.length;
+    find("#queue h2").textContent = open ? `Propagation: ${open} to do` : "Propagation";
+    for (const [id, row] of this.#rows) {
+      if (jobs.some((job) => job.id === id)) continue;
+      row.remove();
+      this.#rows.delete(id);
+    }
+    jobs.forEach((job, place) => {
+      const row = this.#rows.get(job.id) ?? this.#newRow(job.id);
+      row.style.order = String(place);
+      this.#fill(row, job);
+    });
+  }
+
+  /** @param {string} id */
+  #newRow(id) {
+    const row = find("#queue ul").appendChild(element("li"));
+    row.append(element("button", "", "show"), element("button", "Save", "keep"), element("button", "✕", "drop"));
+    row.append(element("progress"), element("span", "", "hint"));
+    this.#rows.set(id, row);
+    return row;
+  }
+
+  /**
+   * @param {HTMLElement} row
+   * @param {Job} job
+   */
+  #fill(row, job) {
+    const [show, keep, drop, progress, state] = row.children;
+    const saved = job.state === "SAVED";
+    const doing = { ADD: "New object", MEND: `Mend track ${job.track}`, TAKE: `Take out of track ${job.track}` };
+    row.className = job.state.toLowerCase();
+    show.textContent = saved ? outcome(job) : doing[job.kind];
+    Object.assign(show, { title: "Show it in the player", onclick: () => this.#onShow(job) });
+    Object.assign(keep, {
+      hidden: saved || job.state === "WAITING",
+      title: "Stop here, and save the masks so far",
+      onclick: () => store.stop(job, true),
+    });
+    Object.assign(drop, { title: saved ? "Take it off this list" : "Cancel", onclick: () => store.stop(job, false) });
+    Object.assign(progress, { hidden: job.state !== "RUNNING", max: job.total, value: job.done });
+    const text = { WAITING: "waits", RUNNING: this.#progress(job), SAVED: "", FAILED: job.problem }[job.state];
+    state.textContent = [job.video, text].filter(Boolean).join(" · ");
+  }
+
+  /** @param {Job} job */
+  #progress({ id, state, done, total }) {
+    if (state !== "RUNNING") return "";
+    const time = performance.now();
+    // The first frames include the loading of SAM.
+    if (this.#pace.id !== id || done < 3) this.#pace = { id, time, done };
+    const frames = done - this.#pace.done;
+    const seconds = ((time - this.#pace.time) / 1000 / frames) * (total - done);
+    const left = seconds < 90 ? `${Math.ceil(seconds)} s` : `${Math.round(seconds / 60)} min`;
+    return `${done}/${total}` + (frames > 2 ? `, up to ${left}` : "");
+  }
+}
