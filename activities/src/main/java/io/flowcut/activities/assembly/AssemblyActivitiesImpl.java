@@ -20,7 +20,7 @@ public final class AssemblyActivitiesImpl implements AssemblyActivities {
     public AssemblyActivitiesImpl(Storage storage) {
         this.storage = storage;
         selector = new SegmentSelector(storage.artifacts(), LabelFiles.of(storage.files()));
-        dataset = new TrainingDataset(storage.artifacts());
+        dataset = new TrainingDataset(storage.artifacts(), storage.files());
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.flowcut.activities.assembly;
 
+import io.flowcut.activities.dataset.Estimate;
 import io.flowcut.activities.dataset.vis.VisFile;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.config.AssemblyConfig;
@@ -22,14 +24,21 @@ final class DatasetCard {
     private final WriteRequest request;
     private final String digest;
     private final Set<String> labelledBy;
+    private final Map<String, Estimate> estimates;
     private final Map<String, Map<String, Object>> statistics;
 
     /**
      * @param statistics values of each side of the split, by its name
      * @param labelledBy the methods that made the labels
+     * @param estimates from reviews, by the URI of their labels
      */
     DatasetCard(
-            WriteRequest request, String digest, Map<String, Map<String, Object>> statistics, Set<String> labelledBy) {
+            WriteRequest request,
+            String digest,
+            Map<String, Map<String, Object>> statistics,
+            Set<String> labelledBy,
+            Map<String, Estimate> estimates) {
+        this.estimates = estimates;
         this.labelledBy = labelledBy;
         this.request = request;
         this.digest = digest;
@@ -57,6 +66,9 @@ final class DatasetCard {
                         .map(SegmentSelection::labels)
                         .sorted()
                         .toList());
+        if (!estimates.isEmpty()) {
+            description.put("estimates", estimates);
+        }
         description.put("classes", request.classes());
         description.put("config", Map.of("assembly", request.config()));
         description.put("schema", schema());
@@ -129,6 +141,12 @@ final class DatasetCard {
             text.append("\n## ").append(title).append("\n\n| | train | val |\n|---|---|---|\n");
             appendHistogram(text, histogram);
         });
+        if (!estimates.isEmpty()) {
+            text.append(
+                    "\n## Quality of the labels\n\nThese estimates are of the labels before the filters below.\n\n");
+            estimates.forEach((labels, estimate) ->
+                    text.append("- " + escaped(Location.of(labels).name()) + ": " + estimate.text() + "\n"));
+        }
         text.append("\n## How it was selected\n\n");
         text.append(String.format(
                 Locale.ROOT,
@@ -187,11 +205,15 @@ final class DatasetCard {
         Map<Object, Object> train = histogram("train", "classes");
         Map<Object, Object> val = histogram("val", "classes");
         for (VisFile.Category one : VisFile.Category.numbered(request.classes())) {
-            // A backslash keeps any punctuation from being read as Markdown or HTML.
-            String name = one.name().replaceAll("\\p{Punct}", "\\\\$0");
+            String name = escaped(one.name());
             text.append("| " + one.id() + " | " + name + " | " + train.get(one.name()) + " | " + val.get(one.name())
                     + " |\n");
         }
+    }
+
+    /** A backslash keeps any punctuation from being read as Markdown or HTML. */
+    private static String escaped(String text) {
+        return text.replaceAll("\\p{Punct}", "\\\\$0");
     }
 
     private void appendHistogram(StringBuilder text, String histogram) {

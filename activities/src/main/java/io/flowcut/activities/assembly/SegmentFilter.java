@@ -1,10 +1,12 @@
 package io.flowcut.activities.assembly;
 
+import io.flowcut.activities.dataset.Coverage;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,6 +26,7 @@ final class SegmentFilter {
     private final Set<String> seen = new HashSet<>();
 
     private IntToDoubleFunction place = frame -> frame;
+    private List<FrameRange> complete = List.of();
     private long gap;
     private long score;
     private long area;
@@ -35,8 +38,13 @@ final class SegmentFilter {
         this.config = config;
     }
 
-    /** Gaps count the frames that were labelled, and in slow motion their spans, as the matching does. */
-    void nextVideo(LabelledFrames labelled, double stride) {
+    /**
+     * Gaps count the frames that were labelled, and in slow motion their spans, as the matching does.
+     *
+     * @param complete frames that keep all their objects, since what they lack is learned as background
+     */
+    void nextVideo(LabelledFrames labelled, double stride, List<FrameRange> complete) {
+        this.complete = complete;
         seen.clear();
         place = frame -> labelled.before(frame) / stride;
     }
@@ -51,9 +59,10 @@ final class SegmentFilter {
                 return Optional.empty();
             }
         }
+        boolean whole = frames.stream().allMatch(frame -> Coverage.has(complete, frame));
         List<Segment.SegmentObject> kept = new ArrayList<>();
         for (Segment.SegmentObject object : segment.objects()) {
-            if (passes(object)) {
+            if (whole || passes(object)) {
                 kept.add(object);
             }
         }

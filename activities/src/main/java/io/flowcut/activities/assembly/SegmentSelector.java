@@ -53,7 +53,8 @@ final class SegmentSelector {
                 .input(run.digests().segments())
                 .input(request.labels())
                 .input(run.videos().stream()
-                        .map(video -> video.uri() + " " + Json.text(video.coverage()) + " " + video.stride())
+                        .map(video -> video.uri() + " " + Json.text(video.coverage()) + " " + video.stride()
+                                + (video.complete().isEmpty() ? "" : Json.text(video.complete())))
                         .collect(Collectors.joining("\n")))
                 .input("gap " + config.maxGap() + ", iou " + config.minIou() + ", score " + config.minScore()
                         + ", area " + config.minArea())
@@ -84,7 +85,7 @@ final class SegmentSelector {
                 }
                 Coverage coverage = source.coverage();
 
-                filter.nextVideo(coverage.frames(), source.stride());
+                filter.nextVideo(coverage.frames(), source.stride(), source.complete());
                 for (; next.isPresent() && next.get().videoId().equals(videoId); next = file.next()) {
                     Optional<Segment> segment = filter.process(next.get().segment());
                     if (segment.isPresent()) {

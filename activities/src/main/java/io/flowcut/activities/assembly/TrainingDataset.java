@@ -43,8 +43,11 @@ final class TrainingDataset {
     private static final String DESCRIPTION = "dataset.json";
 
     private final ArtifactStore store;
+    private final FileSystem labels;
 
-    TrainingDataset(ArtifactStore store) {
+    /** @param labels reaches the label outputs */
+    TrainingDataset(ArtifactStore store, FileSystem labels) {
+        this.labels = labels;
         this.store = store;
     }
 
@@ -112,6 +115,7 @@ final class TrainingDataset {
             Side val,
             StepProgress progress) {
         List<Side> sides = List.of(train, val);
+        Reviews reviews = new Reviews(labels, request.selections());
         output.tidy("");
         MessageDigest digest = Sha256.begin();
         try (FileSystem.Draft trainFile = output.stage("train.json");
@@ -119,7 +123,7 @@ final class TrainingDataset {
                 FileSystem.Draft list = output.stage("videos.jsonl")) {
             writeSide(request, train, segments, new DigestOutputStream(trainFile.stream(), digest), progress);
             writeSide(request, val, segments, new DigestOutputStream(valFile.stream(), digest), progress);
-            writeVideos(sides, new DigestOutputStream(list.stream(), digest));
+            writeVideos(sides, reviews, new DigestOutputStream(list.stream(), digest));
             // It goes first and comes last: what lies beside it belongs to it.
             output.delete(DESCRIPTION);
             trainFile.commit();
@@ -129,7 +133,7 @@ final class TrainingDataset {
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + e.getMessage(), e);
         }
         String hex = Sha256.finish(digest);
-        writeDescriptions(request, output, sides, hex);
+        writeDescriptions(request, output, sides, reviews, hex);
         return hex;
     }
 
@@ -166,7 +170,7 @@ final class TrainingDataset {
     }
 
     /** The videos, a line each; the file can be given to {@code flowcut label} as a manifest. */
-    private void writeVideos(List<Side> sides, OutputStream out) throws IOException {
+    private void writeVideos(List<Side> sides, Reviews reviews, OutputStream out) throws IOException {
         try (out) {
             for (Side side : sides) {
                 for (DatasetVideo video : side.videos) {
@@ -183,13 +187,17 @@ final class TrainingDataset {
                             .allMatch(source -> source.video().annotated())) {
                         line.put("annotated", true);
                     }
+                    if (!reviews.complete(video).isEmpty()) {
+                        line.put("complete", reviews.complete(video));
+                    }
                     out.write(Json.line(line));
                 }
             }
         }
     }
 
-    private void writeDescriptions(WriteRequest request, OutputFolder output, List<Side> sides, String digest) {
+    private void writeDescriptions(
+            WriteRequest request, OutputFolder output, List<Side> sides, Reviews reviews, String digest) {
         Map<String, Map<String, Object>> statistics = new LinkedHashMap<>();
         sides.forEach(side -> statistics.put(side.name, side.statistics.values(request.classes())));
         output.write("statistics.json", Json.readable(statistics));
@@ -197,7 +205,8 @@ final class TrainingDataset {
                 request,
                 digest,
                 statistics,
-                sides.stream().flatMap(side -> side.methods().stream()).collect(Collectors.toSet()));
+                sides.stream().flatMap(side -> side.methods().stream()).collect(Collectors.toSet()),
+                reviews.estimates());
         output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));
         output.write(DESCRIPTION, Json.readable(card.description()));
     }

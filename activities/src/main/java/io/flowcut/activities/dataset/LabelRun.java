@@ -12,6 +12,7 @@ import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Area;
 import io.flowcut.workflows.video.Footage;
+import io.flowcut.workflows.video.FrameRange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -30,8 +31,14 @@ import org.slf4j.LoggerFactory;
  * SourceVideo} is held, some 200 bytes.
  *
  * @param labelledBy how the labels were made
+ * @param estimate from a review; null where there is none
  */
-public record LabelRun(String labelledBy, Digests digests, Config config, List<SourceVideo> videos) {
+public record LabelRun(
+        String labelledBy,
+        Digests digests,
+        Config config,
+        List<SourceVideo> videos,
+        @Nullable Estimate estimate) {
     private static final Logger LOG = LoggerFactory.getLogger(LabelRun.class);
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -78,6 +85,7 @@ public record LabelRun(String labelledBy, Digests digests, Config config, List<S
      * @param shots the first frame of each shot
      * @param footage null in formats 1 and 2, whose videos were labelled whole
      * @param ignored as in {@link Coverage}; format 3 has none
+     * @param complete the frames in which a person says that no object is missing
      */
     public record SourceVideo(
             String videoId,
@@ -88,9 +96,11 @@ public record LabelRun(String labelledBy, Digests digests, Config config, List<S
             @JsonProperty(required = true) int height,
             List<Integer> shots,
             @Nullable Footage footage,
-            @Nullable Rle ignored) {
-
+            @Nullable Rle ignored,
+            List<FrameRange> complete) {
         public SourceVideo {
+            // JSON has it only where there are some.
+            complete = complete == null ? List.of() : complete;
             require("videoId, uri, digest or shots", videoId, uri, digest, shots);
         }
 
@@ -116,7 +126,7 @@ public record LabelRun(String labelledBy, Digests digests, Config config, List<S
         }
 
         private SourceVideo at(String place) {
-            return new SourceVideo(videoId, place, digest, frames, width, height, shots, footage, ignored);
+            return new SourceVideo(videoId, place, digest, frames, width, height, shots, footage, ignored, complete);
         }
     }
 
@@ -167,7 +177,7 @@ public record LabelRun(String labelledBy, Digests digests, Config config, List<S
             List<SourceVideo> videos = run.videos.stream()
                     .map(video -> video.at(files.video(folder, video.uri())))
                     .toList();
-            return new LabelRun(run.labelledBy, run.digests, run.config, videos);
+            return new LabelRun(run.labelledBy, run.digests, run.config, videos, run.estimate);
         } catch (IOException e) {
             String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
             throw FlowCutException.badInput(

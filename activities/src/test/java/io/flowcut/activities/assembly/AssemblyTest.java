@@ -14,6 +14,7 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.step.FakeProgress;
 import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.activities.storage.FileArtifactStore;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Storage;
@@ -57,7 +58,7 @@ class AssemblyTest {
             selections.add(select(one, config));
         }
         Path target = folder.resolve(out);
-        return new TrainingDataset(new FileArtifactStore(folder.resolve("store")))
+        return new TrainingDataset(new FileArtifactStore(folder.resolve("store")), new DiskFiles(false))
                 .write(
                         new WriteRequest(
                                 "set", selections, config, target.toUri().toString()),

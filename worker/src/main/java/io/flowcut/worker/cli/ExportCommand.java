@@ -1,6 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.dataset.LabelRun;
+import io.flowcut.activities.dataset.benchmark.CompletePart;
 import io.flowcut.activities.dataset.benchmark.DatasetOpener;
 import io.flowcut.activities.dataset.benchmark.DatasetPart;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
@@ -16,6 +17,7 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,17 +92,28 @@ final class ExportCommand extends BaseCommand {
                     "Keep the classes that FlowCut or people gave to tracks, which is the default; --no-classes makes all \"object\".")
     private boolean classes;
 
+    @Option(names = "--complete", description = "Only the frames that were marked as complete in a review.")
+    private boolean complete;
+
     @Override
     public Integer call() throws InterruptedException {
         if (every < 1) {
             throw misused("--every: " + every + " is not a number of frames");
         }
+        if (complete && !format.consistsOfFrames()) {
+            throw misused("--complete: " + format + " consists of tracks, and cannot leave frames out");
+        }
         PendingCorrections.finish(() -> new ConfigOptions().load(environment()), folder().toString(), this::note);
         LabelledDataset opened = new DatasetOpener(set).open(path);
         boolean ours = DatasetOpener.isLabels(path);
         Optional<LabelRun> run = ours ? LabelRun.in(folder()) : Optional.empty();
-        LabelledDataset dataset =
-                new DatasetPart(opened, video, classes, run.map(LabelRun::byId).orElse(Map.of()));
+        Map<String, LabelRun.SourceVideo> sources = run.map(LabelRun::byId).orElse(Map.of());
+        LabelledDataset part = new DatasetPart(opened, video, classes, sources);
+        LabelledDataset dataset = complete ? new CompletePart(part, sources) : part;
+        if (complete && dataset.videos().isEmpty()) {
+            throw FlowCutException.badInput(
+                    path.toString(), "no frame is marked as complete; flowcut review --serve marks them");
+        }
         Export export = new Export(dataset, target, every, reader -> withPictures(dataset, ours, reader));
         long objects = format.write(export);
         terminal()
@@ -112,7 +125,8 @@ final class ExportCommand extends BaseCommand {
             terminal().printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());
         }
         export.notes().forEach(this::note);
-        if ((format == ExportFormat.yolo || format == ExportFormat.yolo_boxes)
+        if (!complete
+                && (format == ExportFormat.yolo || format == ExportFormat.yolo_boxes)
                 && run.filter(one -> !one.labelledBy().startsWith(PipelineConfig.DETECTOR))
                         .isPresent()) {
             note(ClassOptions.NOT_EVERY_INSTANCE);

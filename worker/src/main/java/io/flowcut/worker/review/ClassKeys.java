@@ -8,7 +8,7 @@ import java.util.List;
 
 /** The classes on the keys 1 to 9. A class keeps its key for as long as the labels have it, also when the server starts again. Thread-safe. */
 final class ClassKeys {
-    private static final int KEYS = 9;
+    static final int KEYS = 9;
 
     private final FileSystem files;
     private final Location file;

@@ -1,5 +1,6 @@
 package io.flowcut.worker.review;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.classes.ClassDefinitions;
@@ -18,6 +19,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -142,6 +144,20 @@ final class OpenLabels {
                 .toList();
     }
 
+    /** The classes that deserve a key. A detector knows far more than there are keys, so then those with most tracks come first. */
+    private List<String> keyed() {
+        List<String> all = classes();
+        JsonNode tracks = loaded.start().summary().at("/classes/tracks");
+        List<String> given = loaded.checked().classes();
+        return all.size() <= ClassKeys.KEYS
+                ? all
+                : all.stream()
+                        .filter(name -> tracks.path(name).asLong() > 0 || given.contains(name))
+                        .sorted(Comparator.comparingLong(
+                                name -> -tracks.path(name).asLong()))
+                        .toList();
+    }
+
     /** Makes the card of one more video, without keeping requests waiting; false when all have one. */
     boolean readNext() {
         Loaded reading;
@@ -170,7 +186,7 @@ final class OpenLabels {
                 .filter(card -> whole || card.version() > known)
                 .map(Versioned::card)
                 .toList();
-        return new Changes(version, whole, changed, loaded.unread().size(), classes(), keys.of(classes()));
+        return new Changes(version, whole, changed, loaded.unread().size(), classes(), keys.of(keyed()));
     }
 
     synchronized VideoCard card(String id) {
@@ -218,7 +234,7 @@ final class OpenLabels {
      */
     synchronized void save(Map<VideoInfo, Checked> edited) {
         CheckedTracks checked = loaded.checked();
-        keys.keep(classes());
+        keys.keep(keyed());
         // If the writing fails, the folder is read again: what was put must not be written with a later edit.
         loaded.stamps().distrust(Stamps.Part.CORRECTIONS);
         Map<VideoInfo, Corrections> corrections = new LinkedHashMap<>();

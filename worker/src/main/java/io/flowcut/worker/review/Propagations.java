@@ -84,7 +84,13 @@ final class Propagations implements AutoCloseable {
             String problem) {}
 
     /** @param backwards whether the frames after the marked one are done */
-    private record Stored(Marked marked, Map<Integer, Rle> masks, boolean backwards) {}
+    private record Stored(Marked marked, Map<Integer, Rle> masks, boolean backwards) {
+        Stored {
+            if (!masks.containsKey(marked.frame())) {
+                throw new IllegalArgumentException("the marked frame has no mask");
+            }
+        }
+    }
 
     private static final class Job {
         private final String id;

@@ -1,5 +1,6 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.dataset.Coverage;
 import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
@@ -51,15 +52,23 @@ final class Suspects {
      * @param tracks those that an edit would be for
      * @param place where to look
      * @param weight from 0 to 1; likelier ones have more
+     * @param missing the frames in which the object lacks its mask
      */
-    record Suspect(String kind, int frame, List<Integer> tracks, Place place, String why, double weight) {
+    record Suspect(
+            String kind,
+            int frame,
+            List<Integer> tracks,
+            Place place,
+            String why,
+            double weight,
+            Optional<FrameRange> missing) {
         /** What it adds to the doubt about its tracks. A switch spoils a track, and a miss only leaves it short. */
         double doubt() {
             return kind.equals("switch") ? 2 * weight : weight;
         }
 
         String summary() {
-            return kind.equals("switch") ? "likely identity switch" : "likely missed frames";
+            return kind.equals("switch") ? "id switch?" : "missed frames?";
         }
     }
 
@@ -131,8 +140,7 @@ final class Suspects {
         all.crossings();
         all.ends();
         return all.found.stream()
-                .filter(one ->
-                        complete.stream().noneMatch(range -> range.first() <= one.frame() && one.frame() < range.end()))
+                .filter(one -> !Coverage.has(complete, one.frame()))
                 .sorted(Comparator.comparingDouble(Suspect::weight).reversed().thenComparing(Suspect::frame))
                 .limit(MOST)
                 .toList();
@@ -144,7 +152,7 @@ final class Suspects {
             int frames = time - before;
             double surprise = path.surprise(before, frames, path.at(time));
             if (surprise > FAR) {
-                add("switch", time, List.of(path), path.at(before).with(path.at(time)), "jumps", 0.3 + surprise / 4);
+                addSwitch(time, List.of(path), path.at(before).with(path.at(time)), "jumps", 0.3 + surprise / 4);
             } else if (frames > 2) {
                 Motion from = centre(path.at(before));
                 Motion to = centre(path.at(time));
@@ -152,7 +160,9 @@ final class Suspects {
                 int middle = before + frames / 2;
                 if (!isCovered(between, middle)) {
                     String why = "has no mask in " + (frames - 1) + " frames";
-                    add("missed", middle, List.of(path), between, why, 0.3 + Math.min(0.3, frames / 50.0));
+                    FrameRange gap = new FrameRange(labelled.frame(before) + 1, labelled.frame(time));
+                    found.add(suspect(
+                            middle, List.of(path), between, why, 0.3 + Math.min(0.3, frames / 50.0), Optional.of(gap)));
                 }
             }
             before = time;
@@ -193,7 +203,12 @@ final class Suspects {
         double gain = (kept - swapped) * WINDOW / Math.max(size(one.at(time)), size(other.at(time)));
         return swapped < kept / 2 && gain > FAR / 2
                 ? Optional.of(suspect(
-                        "switch", time, both, one.at(time).with(other.at(time)), "may be swapped", 0.4 + gain / 4))
+                        time,
+                        both,
+                        one.at(time).with(other.at(time)),
+                        "may be swapped",
+                        0.4 + gain / 4,
+                        Optional.empty()))
                 : Optional.empty();
     }
 
@@ -218,8 +233,7 @@ final class Suspects {
                 Path other = next.get();
                 int first = other.boxes().firstKey();
                 continuing.add(other.track().id());
-                add(
-                        "switch",
+                addSwitch(
                         first,
                         List.of(path, other),
                         other.at(first),
@@ -250,7 +264,11 @@ final class Suspects {
     private void missed(Path path, int seen, int unseen, String why) {
         int length = path.boxes().size();
         if (length >= LASTING && !isCovered(path.at(seen), unseen)) {
-            add("missed", unseen, List.of(path), path.at(seen), why, 0.3 + Math.min(0.3, length / 200.0));
+            FrameRange rest = unseen > seen
+                    ? new FrameRange(labelled.frame(unseen), labelled.end())
+                    : new FrameRange(labelled.first(), labelled.frame(seen));
+            found.add(suspect(
+                    unseen, List.of(path), path.at(seen), why, 0.3 + Math.min(0.3, length / 200.0), Optional.of(rest)));
         }
     }
 
@@ -275,15 +293,23 @@ final class Suspects {
                 && box.bottom() < video.height() - margin;
     }
 
-    private void add(String kind, int time, List<Path> tracks, Box box, String why, double weight) {
-        found.add(suspect(kind, time, tracks, box, why, weight));
+    private void addSwitch(int time, List<Path> tracks, Box box, String why, double weight) {
+        found.add(suspect(time, tracks, box, why, weight, Optional.empty()));
     }
 
-    private Suspect suspect(String kind, int time, List<Path> tracks, Box box, String why, double weight) {
+    private Suspect suspect(
+            int time, List<Path> tracks, Box box, String why, double weight, Optional<FrameRange> missing) {
         List<Integer> ids = tracks.stream().map(path -> path.track().id()).toList();
         String who = ids.size() == 1 ? "track " + ids.get(0) : "tracks " + ids.get(0) + " and " + ids.get(1);
         Place place = Place.of(box, video.width(), video.height());
-        return new Suspect(kind, labelled.frame(time), ids, place, who + " " + why, Math.min(1, weight));
+        return new Suspect(
+                missing.isPresent() ? "missed" : "switch",
+                labelled.frame(time),
+                ids,
+                place,
+                who + " " + why,
+                Math.min(1, weight),
+                missing);
     }
 
     private static Motion centre(Box box) {

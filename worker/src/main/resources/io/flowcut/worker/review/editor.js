@@ -13,7 +13,7 @@ import { isOpen, keyOf, store } from "./store.js";
 /** @import { Card, Job } from "./store.js" */
 
 /**
- * @typedef {{kind: string, frame: number, tracks: number[], place: Place, why: string}} Suspect as Suspects.java has it
+ * @typedef {{kind: string, frame: number, tracks: number[], place: Place, why: string, missing: {first: number, end: number} | null}} Suspect as Suspects.java has it
  * @typedef {Video & {revision: string, suspects: Suspect[]}} OpenVideo
  */
 
@@ -270,7 +270,9 @@ export class Editor {
   #listSuspects() {
     const suspects = this.#video?.suspects ?? [];
     const present = this.#suspect && this.#nameOf(this.#suspect);
+    const marked = this.#player.range === this.#suspect?.missing;
     this.#suspect = suspects.find((one) => this.#nameOf(one) === present);
+    if (marked && present) this.#player.range = this.#suspect?.missing ?? undefined;
     const rows = suspects.map((suspect) => {
       const row = element("button", suspect.why, suspect.kind);
       row.title = `${suspect.why}, in frame ${suspect.frame + 1}`;
@@ -301,6 +303,8 @@ export class Editor {
     this.#visited.add(this.#nameOf(suspect));
     player.pause();
     player.selected = new Set(selected);
+    // Mending then fills the frames without a mask, and leaves the others alone.
+    player.range = suspect.missing ?? undefined;
     player.goTo(suspect.frame);
     player.focus(suspect.place);
     this.#listSuspects();
@@ -375,14 +379,16 @@ export class Editor {
   /** The marked range or the whole video, and whether that is complete. */
   #toComplete() {
     const labelled = this.#video?.footage.labelled ?? { first: 0, end: 0 };
-    const range = this.#player.range ?? labelled;
+    // The range of a suspect is the very one that lacks an object.
+    const own = this.#player.range === this.#suspect?.missing ? undefined : this.#player.range;
+    const range = own ?? labelled;
     const [first, end] = [Math.max(range.first, labelled.first), Math.min(range.end, labelled.end)];
-    return { first, end, already: this.#video?.complete?.some((one) => one.first <= first && end <= one.end) };
+    return { first, end, own, already: this.#video?.complete?.some((one) => one.first <= first && end <= one.end) };
   }
 
   async #complete() {
-    const { first, end, already } = this.#toComplete();
-    const what = this.#player.range ? `frames ${first + 1} to ${end}` : this.video;
+    const { first, end, own, already } = this.#toComplete();
+    const what = own ? `frames ${first + 1} to ${end}` : this.video;
     const text = `Marked ${what} as ${already ? "in" : ""}complete`;
     if (await store.edit({ kind: "complete", first, end, complete: !already }, [], text, this.video))
       this.#player.range = undefined;
@@ -399,6 +405,10 @@ export class Editor {
   }
 
   #changed() {
+    // The range of a suspect is for its own track alone.
+    const suspect = this.#suspect;
+    if (suspect && !this.#player.selected.has(suspect.tracks[0]) && this.#player.range === suspect.missing)
+      this.#player.range = undefined;
     const { range } = this.#player;
     const { split, mend, take, cut, swap, focus, complete } = this.#buttons;
     const selected = this.targets().length;
@@ -406,7 +416,8 @@ export class Editor {
     cut.disabled = selected !== 1 || !range;
     swap.disabled = selected !== 2;
     focus.disabled = !selected;
-    caption(complete, `Mark the ${range ? "range" : "video"} as ${this.#toComplete().already ? "in" : ""}complete`);
+    const { own, already } = this.#toComplete();
+    caption(complete, `Mark the ${own ? "range" : "video"} as ${already ? "in" : ""}complete`);
     this.#pointOut();
     find("#range").textContent = range ? `frames ${range.first + 1} to ${range.end}` : "";
     this.#player.redraw();

@@ -75,8 +75,8 @@ export function outcome({ kind, track, saved }) {
  * @param {Cards} video
  */
 export function progressOf({ id, tracks, complete }) {
-  const checked = `${tracks.filter((track) => track.checked).length}/${tracks.length} checked`;
-  if (isDone({ tracks, complete })) return `✓ ${id} · complete`;
+  const checked = `${tracks.filter((track) => track.checked).length}/${tracks.length}`;
+  if (isDone({ tracks, complete })) return `✓ ${id}`;
   return `${id} · ${checked}${complete ? `, ${Math.floor(100 * complete)}% complete` : ""}`;
 }
 

@@ -267,6 +267,18 @@ class ReviewBenchmark {
             until(
                     "propagating " + LENGTH + " frames",
                     () -> review.state().at("/queue/0/state").asText().equals("SAVED"));
+            double sum = 0;
+            for (int frame = 0; frame < LENGTH; frame++) {
+                JsonNode masks =
+                        json(review.get("api/frame?video=libby&frame=" + frame)).at("/frame/masks");
+                // The new track is the last one.
+                sum += masks.isEmpty()
+                        ? 0
+                        : iou(
+                                masks.get(masks.size() - 1).get(1),
+                                truth("libby", frame).get(0));
+            }
+            System.out.println("  mean IoU " + sum / LENGTH);
         } finally {
             stop();
         }
@@ -290,7 +302,8 @@ class ReviewBenchmark {
             ClickTool.Prompt prompt = new ClickTool.Prompt(
                     video, 0, adds ? 0 : 1, step.equals("encoding") ? List.of() : click, List.of(), "", 0);
             results.computeIfAbsent((adds ? "add: " : "mend: ") + step, key -> new ArrayList<>())
-                    .add(timed(() -> iou(ask(review, prompt, !step.equals("final mask")), wanted)));
+                    .add(timed(() ->
+                            iou(ask(review, prompt, !step.equals("final mask")).get("runs"), wanted)));
         }
     }
 
@@ -298,11 +311,11 @@ class ReviewBenchmark {
         return json(review.post("mask", new Review.Ask(prompt, quick)));
     }
 
-    private static double iou(JsonNode answer, Rle truth) {
+    private static double iou(JsonNode runs, Rle truth) {
         BinaryMask mask = BinaryMask.empty(truth.width(), truth.height());
         int position = 0;
-        for (int i = 0; i < answer.get("runs").size(); i++) {
-            int end = position + answer.get("runs").get(i).asInt();
+        for (int i = 0; i < runs.size(); i++) {
+            int end = position + runs.get(i).asInt();
             Arrays.fill(mask.pixels(), position, end, (byte) (i % 2));
             position = end;
         }

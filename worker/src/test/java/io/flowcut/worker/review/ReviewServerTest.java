@@ -12,8 +12,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.CorrectedOutput;
@@ -33,6 +36,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -119,6 +123,53 @@ class ReviewServerTest {
                 "--out",
                 folder.resolve("plain").toString());
         assertThat(folder.resolve("plain/data.yaml")).content().endsWith("names:\n  0: 'object'\n");
+    }
+
+    @Test
+    void completeFramesAndTheEstimateReachExportsTheDatasetAndItsTrainingClips() throws Exception {
+        String coco = folder.resolve("coco.json").toString();
+        List<String> export = List.of("export", out.toString(), "--complete", "--format", "coco", "--out", coco);
+        assertThat(Outputs.run(export).err())
+                .contains("no frame is marked as complete")
+                .hasLineCount(1);
+        try (Reviewed review = serve()) {
+            review.edit(new Edit.Complete(0, 5, true), SECOND);
+            review.edit(new Edit.Complete(0, 2, false), SECOND);
+            Reviewed.await(
+                    "all tracks", () -> review.state().at("/changes/unread").asInt() == 0);
+            int track = json(review.post("draw", "{}"))
+                    .at("/sample/tracks/item/number")
+                    .asInt();
+            json(review.post("judge", new Sampler.Verdict(false, 0, track, 0)));
+        }
+        succeed(export.toArray(String[]::new));
+        JsonNode exported = Labels.json(Path.of(coco));
+        assertThat(exported.get("images").findValuesAsText("file_name"))
+                .containsExactly(SECOND + "/00002.jpg", SECOND + "/00003.jpg", SECOND + "/00004.jpg");
+        assertThat(exported.get("annotations")).hasSize(6);
+
+        Path dataset = folder.resolve("dataset");
+        succeed("dataset", "assemble", out.toString(), "--out", dataset.toString(), "--set", "assembly.valShare=0");
+
+        assertThat(dataset.resolve("README.md"))
+                .content()
+                .contains("The precision of the tracks is 100% (95% interval 20% to 100%, from 1 track).");
+        assertThat(dataset.resolve("videos.jsonl"))
+                .content()
+                .hasLineCount(2)
+                .containsOnlyOnce("\"complete\":[{\"first\":2,\"end\":5}]");
+        FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
+        try (Storage storage = CorrectedOutput.storage(config, out.toString());
+                ModelRuntime runtime =
+                        new ModelRuntime(config.models().open(), config.models().device(), 1);
+                DatasetClips clips = DatasetClips.open(
+                        dataset.toString(), config.training(), storage, new ObjectnessNetwork(runtime))) {
+            assertThat(IntStream.range(0, clips.size())
+                            .filter(i -> clips.clip(i).complete())
+                            .count())
+                    .as("at most the three pairs of these frames")
+                    .isBetween(1L, 3L);
+        }
     }
 
     @Test

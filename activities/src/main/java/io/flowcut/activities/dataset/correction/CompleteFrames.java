@@ -1,7 +1,5 @@
 package io.flowcut.activities.dataset.correction;
 
-import static io.flowcut.workflows.error.FlowCutException.badInput;
-
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import io.flowcut.activities.dataset.Coverage;
 import io.flowcut.activities.storage.ArtifactStore;
@@ -19,6 +17,8 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The frames in which a person says that no object is missing. That holds for the content of a video and for what the person saw of it, so a
@@ -26,6 +26,7 @@ import java.util.Map;
  * older workers pass over. Not thread-safe.
  */
 public final class CompleteFrames {
+    private static final Logger log = LoggerFactory.getLogger(CompleteFrames.class);
     private static final String ENDING = ".complete";
     private static final int DIGITS = 24;
 
@@ -37,7 +38,6 @@ public final class CompleteFrames {
     /** @param video its id at the time, for people to read */
     private record Stored(String video, List<FrameRange> frames) {}
 
-    /** @throws io.flowcut.workflows.error.FlowCutException of type BadInput when a file is damaged */
     public CompleteFrames(FileSystem files, Location output, ArtifactStore store) {
         this.files = files;
         this.store = store;
@@ -58,7 +58,9 @@ public final class CompleteFrames {
                     .<Stored>readValue(content)
                     .frames();
         } catch (IOException e) {
-            throw badInput(file.toString(), "not the complete frames that flowcut review writes");
+            // A run reads this after its labels are in place, when it is too late to refuse it.
+            log.warn("{}: is damaged, so its frames do not count as complete", file);
+            return List.of();
         }
     }
 

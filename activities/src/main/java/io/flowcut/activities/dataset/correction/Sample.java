@@ -1,7 +1,5 @@
 package io.flowcut.activities.dataset.correction;
 
-import static io.flowcut.workflows.error.FlowCutException.badInput;
-
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import io.flowcut.activities.dataset.Estimate;
 import io.flowcut.activities.dataset.Estimate.Share;
@@ -14,6 +12,8 @@ import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks and frames that were drawn from the labels of an output, each with the same chance, and a person's verdicts on them. They are judged
@@ -24,6 +24,8 @@ import java.util.Optional;
  * @param drawn the day
  */
 public record Sample(String labelling, String labels, String drawn, List<Item> tracks, List<Item> frames) {
+    private static final Logger log = LoggerFactory.getLogger(Sample.class);
+
     /** No video id begins like it, and older workers pass over its ending. */
     private static final String FILE = "_sample.verdicts";
 
@@ -60,19 +62,20 @@ public record Sample(String labelling, String labels, String drawn, List<Item> t
      * The sample of an output folder, if it has one of these tracks.
      *
      * @param found its videos before any correction
-     * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when the file is damaged
      */
     public static Optional<Sample> read(FileSystem files, Location output, Iterable<VideoResult> found) {
         Location file = file(output);
         return files.read(file)
-                .map(content -> {
+                .flatMap(content -> {
                     try {
-                        return Json.COMPACT
+                        return Optional.ofNullable(Json.COMPACT
                                 .readerFor(Sample.class)
                                 .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                                .<Sample>readValue(content);
+                                .<Sample>readValue(content));
                     } catch (IOException e) {
-                        throw badInput(file.toString(), "not the verdicts that flowcut review writes");
+                        // A run reads this after its labels are in place, when it is too late to refuse it.
+                        log.warn("{}: is damaged, so there is no estimate", file);
+                        return Optional.empty();
                     }
                 })
                 .filter(sample -> sample.labelling().equals(labelling(found)));

@@ -49,6 +49,11 @@ public enum ExportFormat {
         return objects;
     }
 
+    /** Whether it can leave frames out, so that their objects do not pass for background. */
+    public boolean consistsOfFrames() {
+        return unit == Unit.FRAMES;
+    }
+
     @Override
     public String toString() {
         return name().replace('_', '-');

@@ -17,7 +17,8 @@ import java.util.SplittableRandom;
  * each layer by itself. Costs are taken at random points, the same for all queries, objects and frames of a clip.
  *
  * <p>Labels miss objects. So a query that is sure of something that no label covers may be right, and is told apart from one
- * that repeats a labelled object (DropLoss of Wang et al., "Cut and Learn for Unsupervised Object Detection", CVPR 2023).
+ * that repeats a labelled object (DropLoss of Wang et al., "Cut and Learn for Unsupervised Object Detection", CVPR 2023). In a clip
+ * that a person marked as complete, it is wrong.
  */
 final class ClipMatcher {
     /** Costs that are not numbers must not stop the assignment; the loss will not be finite either. */
@@ -115,7 +116,7 @@ final class ClipMatcher {
                 .reshape(objects, (long) frames * points);
         NDArray probabilities = predictions.classes().softmax(3).get(":, " + clip + ", :, 0");
         float[] found = uncovered(probabilities, logits, truth).toFloatArray();
-        for (int i = 0; i < found.length; i++) {
+        for (int i = 0; i < found.length && !targets.complete().get(clip); i++) {
             unknown.set((i / queries * predictions.clips() + clip) * queries + i % queries, found[i] > 0);
         }
         return cost(probabilities, logits, truth).toFloatArray();

@@ -1,23 +1,27 @@
 package io.flowcut.activities.models.mask2former;
 
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
+import java.util.BitSet;
 import java.util.List;
 
 /**
  * The truth of a batch of clips.
  *
  * @param instances objects of each clip
+ * @param complete the clips in which no object lacks its mask
  * @param masks (sum of the objects, T, H, W): 1 inside, 0 outside, clip by clip
  */
-record ClipTargets(int frames, int height, int width, int[] instances, float[] masks) {
+record ClipTargets(int frames, int height, int width, int[] instances, BitSet complete, float[] masks) {
 
     /** The truth of clips of one size. */
     static ClipTargets of(List<TrainingClip> clips) {
         TrainingClip first = clips.get(0);
         int[] instances = new int[clips.size()];
+        BitSet complete = new BitSet();
         int size = 0;
         for (int i = 0; i < instances.length; i++) {
             instances[i] = clips.get(i).instances();
+            complete.set(i, clips.get(i).complete());
             size += clips.get(i).masks().length;
         }
         float[] masks = new float[size];
@@ -27,7 +31,7 @@ record ClipTargets(int frames, int height, int width, int[] instances, float[] m
                 masks[at++] = pixel;
             }
         }
-        return new ClipTargets(first.frames(), first.height(), first.width(), instances, masks);
+        return new ClipTargets(first.frames(), first.height(), first.width(), instances, complete, masks);
     }
 
     int clips() {

@@ -44,9 +44,16 @@ public interface ClipSource extends AutoCloseable {
      * @param labels of each of the K objects; none where augmentation left none in the image
      * @param masks (K, T, H, W): 1 where the object is seen, else 0; objects do not overlap, and each is seen in one frame at
      *     least
+     * @param complete whether a person says that no object lacks its mask
      */
     record TrainingClip(
-            int frames, int height, int width, ClipFrames pictures, List<ObjectLabel> labels, byte[] masks) {
+            int frames,
+            int height,
+            int width,
+            ClipFrames pictures,
+            List<ObjectLabel> labels,
+            byte[] masks,
+            boolean complete) {
         public TrainingClip {
             long pixels = (long) frames * height * width;
             if (frames < 1 || height < 1 || width < 1 || pictures.rgb().length != 3 * pixels) {
@@ -67,7 +74,8 @@ public interface ClipSource extends AutoCloseable {
                     width,
                     pictures,
                     Collections.nCopies(instances, new ObjectLabel(ClassNames.NONE, 1)),
-                    masks);
+                    masks,
+                    false);
         }
 
         public int instances() {

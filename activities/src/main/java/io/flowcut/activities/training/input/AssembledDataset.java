@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.dataset.Coverage;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.FileSystem;
@@ -14,6 +15,7 @@ import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.input.MovedVideos;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -184,9 +186,15 @@ public final class AssembledDataset implements AutoCloseable {
             @JsonProperty(required = true) int width,
             @JsonProperty(required = true) int height,
             @Nullable Rle ignored,
-            boolean annotated) {
+            boolean annotated,
+            @Nullable List<FrameRange> complete) {
+        /** Whether a person says that no object is missing in some frames. */
+        boolean isComplete(List<Integer> indices) {
+            return complete != null && indices.stream().allMatch(frame -> Coverage.has(complete, frame));
+        }
+
         private DatasetVideo at(String place) {
-            return new DatasetVideo(name, place, split, digest, frames, width, height, ignored, annotated);
+            return new DatasetVideo(name, place, split, digest, frames, width, height, ignored, annotated, complete);
         }
     }
 }

@@ -172,7 +172,7 @@ final class ClipCanvas {
     }
 
     /** The clip, with those objects of which something is left to see. */
-    TrainingClip clip() {
+    TrainingClip clip(boolean complete) {
         int[] pixels = new int[MOST_OBJECTS + 1];
         for (byte label : labels) {
             pixels[label & 0xff]++;
@@ -192,7 +192,7 @@ final class ClipCanvas {
                 masks[(number - 1) * labels.length + i] = 1;
             }
         }
-        return new TrainingClip(frames, height, width, new ClipFrames(rgb, descriptors), seen, masks);
+        return new TrainingClip(frames, height, width, new ClipFrames(rgb, descriptors), seen, masks, complete);
     }
 
     /**

@@ -143,7 +143,7 @@ public final class DatasetClips implements ClipSource {
         if (augmentation.colour() > 0) {
             canvas.change(colours);
         }
-        return canvas.clip();
+        return canvas.clip(host.complete());
     }
 
     private int index(long position) {

@@ -7,6 +7,7 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,9 @@ public final class DatasetSide {
     private final List<VisFile.Video> segments = new ArrayList<>();
     private final Map<Long, List<VisFile.Entry>> objects;
 
+    /** For each complete frame of a video, the most objects that one of its segments has. */
+    private final Map<List<Object>, Integer> fullest = new HashMap<>();
+
     DatasetSide(VisFile file, Map<String, DatasetVideo> videos) {
         this.file = file;
         this.videos = Map.copyOf(videos);
@@ -25,8 +29,31 @@ public final class DatasetSide {
         for (VisFile.Video entry : file.videos().values()) {
             if (objects.containsKey(entry.id())) {
                 segments.add(entry);
+                file.origin(entry)
+                        .filter(this::isInCompleteFrames)
+                        .ifPresent(origin -> origin.frames()
+                                .forEach(frame ->
+                                        fullest.merge(List.of(origin.videoId(), frame), count(entry), Math::max)));
             }
         }
+    }
+
+    private boolean isInCompleteFrames(VisFile.Origin origin) {
+        DatasetVideo video = videos.get(origin.videoId());
+        return video != null && video.isComplete(origin.frames());
+    }
+
+    private int count(VisFile.Video entry) {
+        return objects.getOrDefault(entry.id(), List.of()).size();
+    }
+
+    /** Whether a segment has all objects of complete frames. It lacks those that moved too far, which a segment of closer frames then has. */
+    boolean isComplete(int index) {
+        VisFile.Origin origin = origin(index);
+        return isInCompleteFrames(origin)
+                && origin.frames().stream()
+                        .allMatch(frame -> count(segments.get(index))
+                                == fullest.getOrDefault(List.of(origin.videoId(), frame), 0));
     }
 
     /** Number of segments that hold an object. */

@@ -11,8 +11,12 @@ interface Examples {
 
     Example get(int index);
 
-    /** Frames of a video, and objects with a mask in each of them. */
-    record Example(DatasetVideo video, List<Integer> frames, List<Segment.SegmentObject> objects) {}
+    /**
+     * Frames of a video, and objects with a mask in each of them.
+     *
+     * @param complete whether a person says that there are no others
+     */
+    record Example(DatasetVideo video, List<Integer> frames, List<Segment.SegmentObject> objects, boolean complete) {}
 
     static Examples segments(DatasetSide side) {
         return new Examples() {
@@ -27,7 +31,8 @@ interface Examples {
                 return new Example(
                         labelled.video(),
                         labelled.segment().frames(),
-                        labelled.segment().objects());
+                        labelled.segment().objects(),
+                        side.isComplete(index));
             }
         };
     }

@@ -59,7 +59,11 @@ final class SingleFrames implements Examples {
                         distinct.add(object);
                     }
                 });
-        return new Example(segments.get(0).video(), List.of(frame), distinct);
+        return new Example(
+                segments.get(0).video(),
+                List.of(frame),
+                distinct,
+                segments.get(0).video().isComplete(List.of(frame)));
     }
 
     private static Stream<Segment.SegmentObject> inFrame(Segment segment, int frame) {

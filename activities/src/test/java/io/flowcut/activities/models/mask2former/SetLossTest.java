@@ -9,6 +9,7 @@ import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.models.runtime.Engines;
 import java.util.BitSet;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class SetLossTest {
@@ -18,6 +19,32 @@ class SetLossTest {
         List<List<ClipMatcher.Pair>> pairs = List.of(List.of(new ClipMatcher.Pair(0, 0, 0)));
         return SetLoss.classification(logits, new ClipMatcher.Matches(pairs, unknown))
                 .getFloat(0);
+    }
+
+    @Test
+    void inACompleteClipNoQueryIsSpared() {
+        try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
+            // Two sure queries, of the left and of the right half; only the left one has a label.
+            float[] left = new float[64];
+            float[] logits = new float[128];
+            for (int i = 0; i < 64; i++) {
+                left[i] = i % 8 < 4 ? 1 : 0;
+                logits[i] = 10 * left[i] - 5;
+                logits[64 + i] = i % 8 > 4 ? 5 : -5;
+            }
+            Predictions predictions = new Predictions(
+                    manager.create(new float[] {3, 0, 3, 0}, new Shape(1, 1, 2, 2)),
+                    manager.create(logits),
+                    new Shape(1, 1, 1, 2, 8, 8));
+            for (boolean complete : List.of(false, true)) {
+                ClipTargets targets =
+                        new ClipTargets(1, 8, 8, new int[] {1}, BitSet.valueOf(new long[] {complete ? 1 : 0}), left);
+                BitSet spared = new ClipMatcher(200)
+                        .match(predictions, targets, manager.create(left), new SplittableRandom(1))
+                        .unknown();
+                assertThat(spared.get(1)).isEqualTo(!complete);
+            }
+        }
     }
 
     @Test

@@ -1,0 +1,60 @@
+package io.flowcut.activities.assembly;
+
+import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
+import io.flowcut.activities.dataset.Estimate;
+import io.flowcut.activities.dataset.LabelRun;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
+import io.flowcut.workflows.video.FrameRange;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What people said in the reviews of a dataset's labels. It is read from run.json, since older workers would refuse it in a selection. */
+final class Reviews {
+    /** By the SHA-256 of a selection's segments and the id of a video. */
+    private final Map<List<String>, List<FrameRange>> complete = new HashMap<>();
+
+    private final Map<String, Estimate> estimates = new TreeMap<>();
+
+    Reviews(FileSystem files, List<SegmentSelection> selections) {
+        for (SegmentSelection selection : selections) {
+            Location folder = Location.of(selection.labels());
+            // An annotated dataset may be a single file.
+            if (files.stat(folder).filter(FileSystem.Entry::folder).isPresent()) {
+                LabelRun.find(files, folder).ifPresent(run -> {
+                    Optional.ofNullable(run.estimate()).ifPresent(one -> estimates.put(selection.labels(), one));
+                    run.videos().stream()
+                            .filter(video -> !video.complete().isEmpty())
+                            .forEach(video -> complete.put(
+                                    List.of(selection.segments().sha256(), video.videoId()), video.complete()));
+                });
+            }
+        }
+    }
+
+    /** The frames in which no object is missing. */
+    List<FrameRange> complete(DatasetVideo video) {
+        return video.sources().stream()
+                .flatMap(source ->
+                        complete
+                                .getOrDefault(
+                                        List.of(
+                                                source.segments(),
+                                                source.video().videoId()),
+                                        List.of())
+                                .stream())
+                .distinct()
+                .sorted(Comparator.comparingInt(FrameRange::first).thenComparingInt(FrameRange::end))
+                .toList();
+    }
+
+    /** By the URI of their labels. */
+    Map<String, Estimate> estimates() {
+        return estimates;
+    }
+}

@@ -1,0 +1,24 @@
+package io.flowcut.activities.assembly;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.Segment;
+import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.LabelledFrames;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SegmentFilterTest {
+    @Test
+    void anObjectThatMovedFarIsKeptOnlyWhereBothFramesAreComplete() {
+        List<Rle> masks =
+                List.of(Rle.full(8, 8).placed(0, 0, 32, 8), Rle.full(8, 8).placed(6, 0, 32, 8));
+        List<Segment.SegmentObject> objects = List.of(new Segment.SegmentObject(1, masks));
+        SegmentFilter filter = new SegmentFilter(AssemblyConfig.DEFAULT);
+        filter.nextVideo(LabelledFrames.all(4), 1, List.of(new FrameRange(0, 2)));
+        assertThat(filter.process(new Segment(List.of(1, 2), objects))).isEmpty();
+        assertThat(filter.process(new Segment(List.of(0, 1), objects))).isPresent();
+    }
+}
