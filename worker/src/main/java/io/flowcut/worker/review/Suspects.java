@@ -150,7 +150,8 @@ final class Suspects {
         int before = path.boxes().firstKey();
         for (int time : path.boxes().tailMap(before, false).keySet()) {
             int frames = time - before;
-            double surprise = path.surprise(before, frames, path.at(time));
+            // The longer an object is unseen, the less is known of where it should be.
+            double surprise = path.surprise(before, frames, path.at(time)) / Math.sqrt(1 + (frames - 1.0) / WINDOW);
             if (surprise > FAR) {
                 addSwitch(time, List.of(path), path.at(before).with(path.at(time)), "jumps", 0.3 + surprise / 4);
             } else if (frames > 2) {

@@ -80,8 +80,9 @@ const PLAYER = `
 const WHITE = [255, 255, 255];
 const DRAFT = [40, 220, 255];
 
-/** In a frame with more masks, only the selected ones show their class. */
+/** In a frame with more masks, only the selected ones show their class; with fewer already where all have the same. */
 const CROWD = 8;
+const CROWD_OF_ONE_CLASS = 3;
 
 /** Pixels that the mouse may move during a click. */
 const SLACK = 5;
@@ -375,6 +376,7 @@ export class Player {
   async #load() {
     if (this.#loading) return;
     this.#loading = true;
+    this.canvas.classList.add("loading");
     try {
       while (this.#source && !this.isCurrent) {
         const source = this.#source;
@@ -387,7 +389,7 @@ export class Player {
           await image.decode();
           const stepped = this.#shown?.frame.index !== frame.index;
           this.#shown = { video: source.video, frame, image };
-          if (stepped) this.#follow();
+          if (stepped && this.isCurrent) this.#follow();
           this.#paint();
         } else if (source === this.#source) {
           this.pause();
@@ -396,6 +398,7 @@ export class Player {
       }
     } finally {
       this.#loading = false;
+      this.canvas.classList.remove("loading");
     }
   }
 
@@ -471,8 +474,9 @@ export class Player {
     if (draft) overlay.paint(draft.runs, { fill: DRAFT, opacity, outline: WHITE, line: line + 1 });
     overlay.drawTo(pen);
 
+    const crowd = new Set(masks.map(({ track }) => track.named?.name)).size > 1 ? CROWD : CROWD_OF_ONE_CLASS;
     for (const { track, runs, selected } of this.#toggles.i.checked ? masks : []) {
-      const name = selected || masks.length <= CROWD ? (track.named?.name ?? "") : "";
+      const name = selected || masks.length <= crowd ? (track.named?.name ?? "") : "";
       this.#label(pen, `${track.id} ${name}`.trim(), placeOf(runs, video), colour(track.id), density);
     }
     for (const { place, text } of this.pointers.filter((one) => one.frame === frame.index)) {
