@@ -64,7 +64,8 @@ class WorkflowIdsTest {
                 CONFIG.footage(),
                 CONFIG.classes(),
                 CONFIG.instances(),
-                CONFIG.detector());
+                CONFIG.detector(),
+                CONFIG.prompts());
 
         assertThat(WorkflowIds.dataset(request("clips", "file:/a", '2', CONFIG)))
                 .isNotEqualTo(id);

@@ -64,9 +64,12 @@ public final class TrackNaming {
                             List.of(video.tracks(), classes.definitions()), classes.stored(), tracks)
                     .flatMap(List::stream)
                     .toList();
-            StepKey key = key(STEP, video)
+            StepKey plain = key(STEP, video)
                     .input(digest(sources))
                     .input("at least " + config.classes().minSimilarity() + ", keep " + keepsUnnamed());
+            StepKey key = config.plan().keepsClasses() || keepsIds()
+                    ? plain.input("keep classes " + config.plan().keepsClasses() + ", ids " + keepsIds())
+                    : plain;
             Optional<ArtifactRef> known = find(key);
             ArtifactRef named = known.orElseGet(() -> compute(
                     key,
@@ -92,6 +95,10 @@ public final class TrackNaming {
             return result(video, named, before.model(), before.classes(), List.of(before.sources(), storedCentres))
                     .after(stats(key.step(), video, known, time));
         }
+    }
+
+    private boolean keepsIds() {
+        return config.prompts().given();
     }
 
     private boolean keepsUnnamed() {
@@ -123,11 +130,17 @@ public final class TrackNaming {
         List<Track> tracks = new ArrayList<>();
         List<Embedding> kept = new ArrayList<>();
         for (int i = 0; i < found.size(); i++) {
-            Optional<TrackClass> named = classifier.classify(embeddings.get(i));
+            Embedding embedding = embeddings.get(i);
+            Optional<TrackClass> named = Optional.ofNullable(found.get(i).named())
+                    .filter(given -> config.plan().keepsClasses())
+                    .or(() -> classifier.classify(embedding));
             if (named.isPresent() || keepsUnnamed()) {
                 // Ids stay consecutive, since a palette PNG has room for few.
                 tracks.add(new Track(
-                        tracks.size() + 1, found.get(i).score(), found.get(i).masks(), named.orElse(null)));
+                        keepsIds() ? found.get(i).id() : tracks.size() + 1,
+                        found.get(i).score(),
+                        found.get(i).masks(),
+                        named.orElse(null)));
                 kept.add(embeddings.get(i));
             }
         }

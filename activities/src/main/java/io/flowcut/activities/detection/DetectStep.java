@@ -57,7 +57,7 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
                 .input(video.digest())
                 .frames(chunk)
                 .input(detector)
-                .config(new DetectorConfig("", 0, config.rate(), config.tiles()));
+                .config(new DetectorConfig("", 0, config.rate(), config.tiles(), false));
     }
 
     /** The first frame of each period, and the last one of the video. They go by time, so that objects move about as far between any two. */

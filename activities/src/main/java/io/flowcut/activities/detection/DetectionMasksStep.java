@@ -26,6 +26,11 @@ public final class DetectionMasksStep implements FrameStep<DetectionMasksStep.In
     /** To be raised whenever the same detections and frames give other masks or embeddings. */
     private static final int VERSION = 1;
 
+    /** Share of a box by which its mask may reach beyond it: of a detection, and of a prompt, which flow may have carried from another frame. */
+    private static final double DETECTED_MARGIN = 0.05;
+
+    private static final double PROMPTED_MARGIN = 0.15;
+
     private final VideoInfo video;
 
     private final int tiles;
@@ -83,35 +88,40 @@ public final class DetectionMasksStep implements FrameStep<DetectionMasksStep.In
     }
 
     private List<FrameObject> process(RgbImage image, List<FrameObject> objects) {
-        List<Rle> masks = sam.isPresent()
-                ? segment(sam.get(), image, objects)
-                : objects.stream().map(FrameObject::mask).toList();
+        List<Rle> masks = segment(image, objects);
         List<FrameObject> described = new ArrayList<>();
         for (int i = 0; i < objects.size(); i++) {
             Rle mask = masks.get(i);
             if (mask.area() > 0) {
                 described.add(new FrameObject(mask, objects.get(i).score())
-                        .with(null, objects.get(i).category(), Appearance.of(image, BoxedMask.of(mask)))
+                        .with(
+                                objects.get(i).identity(),
+                                objects.get(i).category(),
+                                Appearance.of(image, BoxedMask.of(mask)))
                         .resized(video.width(), video.height()));
             }
         }
         return described;
     }
 
-    /** SAM sees each object in the smallest view that has it. */
-    private List<Rle> segment(BoxSegmenter segmenter, RgbImage image, List<FrameObject> objects) {
+    /** SAM sees each box in the smallest view that has it. Masks stay as they are. */
+    private List<Rle> segment(RgbImage image, List<FrameObject> objects) {
         Tiles views = new Tiles(image, tiles);
         List<Box> boxes = objects.stream().map(object -> object.mask().box()).toList();
-        Rle[] masks = new Rle[boxes.size()];
+        Rle[] masks = objects.stream().map(FrameObject::mask).toArray(Rle[]::new);
+        double margin = objects.get(0).identity() == null ? DETECTED_MARGIN : PROMPTED_MARGIN;
         IntStream.range(0, boxes.size())
+                .filter(i -> objects.get(i).boxOnly())
                 .boxed()
                 .collect(Collectors.groupingBy(i -> views.viewOf(boxes.get(i))))
                 .forEach((view, members) -> {
-                    List<Rle> found = segmenter.process(
-                            views.crop(view),
-                            members.stream()
-                                    .map(i -> boxes.get(i).moved(-view.left(), -view.top()))
-                                    .toList());
+                    List<Rle> found = sam.orElseThrow()
+                            .process(
+                                    views.crop(view),
+                                    members.stream()
+                                            .map(i -> boxes.get(i).moved(-view.left(), -view.top()))
+                                            .toList(),
+                                    margin);
                     for (int i = 0; i < found.size(); i++) {
                         masks[members.get(i)] =
                                 found.get(i).placed(view.left(), view.top(), image.width(), image.height());

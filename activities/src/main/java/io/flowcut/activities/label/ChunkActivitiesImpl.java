@@ -36,7 +36,7 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
         FrameRange frames = chunk.frames();
         Plan plan = chunk.config().plan();
         return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = networks.keys(video, chunk.config());
+            ChunkKeys keys = networks.keys(video, chunk.config(), Step.FLOW);
             StepKey flow = keys.flow(frames);
             FramePairing pairing = FramePairing.of(video, chunk.config());
             Supplier<FlowStep> estimating = () -> new FlowStep(
@@ -80,9 +80,15 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
         return propose(Step.DETECT, chunk);
     }
 
+    @Override
+    public StepStats followPrompts(ChunkRequest video) {
+        VideoInfo view = video.video().view();
+        return propose(Step.PROMPTS, new ChunkRequest(view, new FrameRange(0, view.frames()), video.config()));
+    }
+
     private StepStats propose(Step step, ChunkRequest chunk) {
         return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = networks.keys(chunk.video(), chunk.config());
+            ChunkKeys keys = networks.keys(chunk.video(), chunk.config(), step);
             return keys.proposer().run(step, keys, chunk.frames(), host, progress);
         });
     }

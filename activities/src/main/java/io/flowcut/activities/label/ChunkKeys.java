@@ -58,7 +58,7 @@ public record ChunkKeys(
     /** What the steps on a host leave in the store. */
     List<StepKey> onHost(FrameRange chunk) {
         List<StepKey> motion = List.of(coarseFlow(chunk), tokens(chunk));
-        return config.plan().proposesInWholeVideo()
+        return proposer instanceof MotionProposer || proposer instanceof PromptProposer
                 ? motion
                 : Stream.concat(motion.stream(), Stream.of(proposals(chunk))).toList();
     }
@@ -98,9 +98,23 @@ public record ChunkKeys(
                 chunks(), chunk -> new ObjectFinder.Chunk(chunk, coarseFlow(chunk), tokens(chunk), proposals(chunk)));
     }
 
-    /** The masks that are matched, of one of the {@link #stretches}. */
+    /** Whether SAM follows the objects of this proposer through windows. */
+    boolean samTracks() {
+        return config.plan().samTracks() && !proposer.traits().keyFrames();
+    }
+
+    /** The frames whose masks are stored together and begin in one of the {@link #stretches}: itself, or chunks. */
+    List<FrameRange> within(FrameRange stretch) {
+        return samTracks()
+                ? List.of(stretch)
+                : chunksOf(stretch).stream()
+                        .filter(chunk -> chunk.first() >= stretch.first())
+                        .toList();
+    }
+
+    /** The masks that are matched, of frames that are stored together. */
     StepKey masks(FrameRange stretch) {
-        if (!config.plan().samTracks()) {
+        if (!samTracks()) {
             return refined(stretch);
         }
         List<StepKey> read = Stream.concat(

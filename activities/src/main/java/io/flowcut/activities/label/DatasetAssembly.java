@@ -2,7 +2,6 @@ package io.flowcut.activities.label;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.OutputFolder;
@@ -21,6 +20,7 @@ import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -34,9 +34,11 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -105,25 +107,23 @@ public final class DatasetAssembly {
         String namedBy = totals.naming().map(Naming::model).orElse(null);
         List<String> classes = totals.naming()
                 .map(naming -> checked.classesAfter(
-                        ClassDefinitions.read(store, naming.classes()).names(),
-                        request.config().classes().keepUnnamed()))
+                        totals.classes(store), request.config().classes().keepUnnamed()))
                 .orElseGet(checked::classes);
         MessageDigest digest = Sha256.begin();
         String labels;
         try (FileSystem.Draft annotations = output.stage(OutputNames.ANNOTATIONS);
                 FileSystem.Draft segments = output.stage(OutputNames.SEGMENTS)) {
             String name = request.name();
+            String method = totals.hasPrompts() ? PipelineConfig.withPrompts(labelledBy) : labelledBy;
             writeAnnotations(
                     videos,
                     passed,
                     progress,
-                    writer(annotations, digest, "FlowCut labels of " + name, labelledBy, namedBy, classes),
+                    writer(annotations, digest, "FlowCut labels of " + name, method, namedBy, classes),
                     checked,
                     totals);
             writeSegments(
-                    videos,
-                    passed,
-                    writer(segments, digest, "FlowCut segments of " + name, labelledBy, namedBy, classes));
+                    videos, passed, writer(segments, digest, "FlowCut segments of " + name, method, namedBy, classes));
             labels = Sha256.finish(digest);
             output.deleteSummaryOfOtherLabels(labels);
             segments.commit();
@@ -176,6 +176,7 @@ public final class DatasetAssembly {
                 }
                 passed.run();
             }
+            Set<String> hidden = new HashSet<>();
             int number = 0;
             for (VideoResult video : videos) {
                 List<FrameRange> ranges = parts.getOrDefault(
@@ -184,7 +185,20 @@ public final class DatasetAssembly {
 
                 int before = number;
                 VideoTracks.forEach(store, video, progress, track -> {
-                    writeTrack(track, before, ranges, checked.isChecked(video.info(), track.id()), writer);
+                    boolean prompted = video.info().source().prompts().isPresent();
+                    if (prompted
+                            && track.id() > MaskExport.MAX_ID
+                            && hidden.add(video.info().source().videoId())) {
+                        totals.warnFirst(video.info().source().videoId()
+                                + ": tracks keep the ids of their prompts, and masks/ has no room for those above "
+                                + MaskExport.MAX_ID);
+                    }
+                    writeTrack(
+                            track,
+                            before,
+                            ranges,
+                            checked.isChecked(video.info(), track.id()) || (prompted && track.score() == 1),
+                            writer);
                     totals.count(track.className());
                     passed.run();
                 });

@@ -1,6 +1,9 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
@@ -9,11 +12,15 @@ import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Adds up what the videos of a dataset report. */
 final class DatasetTotals {
@@ -25,6 +32,9 @@ final class DatasetTotals {
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
     private final Map<String, Long> byClass = new HashMap<>();
     private Optional<Naming> naming = Optional.empty();
+    private final Set<ArtifactRef> classLists = new LinkedHashSet<>();
+    private boolean unnamed;
+    private boolean prompted;
     private long leftOut;
     private int first;
     private int videos;
@@ -55,6 +65,9 @@ final class DatasetTotals {
         tracks += video.trackCount();
         segments += video.segmentCount();
         naming = naming.or(video::naming);
+        video.naming().ifPresent(named -> classLists.add(named.classes()));
+        unnamed |= video.naming().isEmpty() && video.trackCount() > 0;
+        prompted |= video.info().source().prompts().isPresent();
         leftOut += video.naming().map(Naming::leftOut).orElse(0);
         for (StepStats step : video.stats()) {
             stats.merge(step.step(), step, StepStats::plus);
@@ -72,7 +85,21 @@ final class DatasetTotals {
         byClass.merge(className, 1L, Long::sum);
     }
 
-    /** How the first video's tracks were named; all have the same model and classes. */
+    /** The classes that tracks were named by. Videos differ in them only by their prompts; "object" is among them if some track has none. */
+    List<String> classes(ArtifactStore store) {
+        return Stream.concat(
+                        classLists.stream().flatMap(list -> ClassDefinitions.read(store, list).names().stream()),
+                        unnamed ? Stream.of(ClassNames.NONE) : Stream.empty())
+                .distinct()
+                .sorted(Comparator.comparing(name -> prompted && name.equals(ClassNames.NONE)))
+                .toList();
+    }
+
+    boolean hasPrompts() {
+        return prompted;
+    }
+
+    /** How the first video's tracks were named. */
     Optional<Naming> naming() {
         return naming;
     }

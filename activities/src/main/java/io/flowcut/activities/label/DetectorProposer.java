@@ -16,6 +16,8 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
@@ -71,8 +73,20 @@ final class DetectorProposer implements Proposer {
     }
 
     private DetectionFilter filter(List<ClassDefinitions.Definition> wanted) {
-        return new DetectionFilter(
-                DetectorClasses.match(wanted, card.names(), config.detector().name()), minScore());
+        DetectorClasses.unknown(wanted, card.names(), name())
+                .filter(cause -> config.plan().proposers().size() == 1)
+                .ifPresent(cause -> {
+                    throw new FlowCutException(
+                            ErrorType.CONFIG,
+                            "classes.names: " + cause
+                                    + ". Other classes are looked for among the objects that move if SigLIP is in the model cache, or with detector.withMotion=true");
+                });
+        return new DetectionFilter(DetectorClasses.match(wanted, card.names()), minScore());
+    }
+
+    @Override
+    public String name() {
+        return config.detector().name();
     }
 
     private double minScore() {

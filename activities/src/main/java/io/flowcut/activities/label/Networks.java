@@ -19,6 +19,7 @@ import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.VideoInfo;
@@ -41,9 +42,20 @@ public record Networks(
                 new TrainedModels(runtime, architectures, objectness, files));
     }
 
-    /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when its model is not there */
-    public Proposer proposer(PipelineConfig config) {
-        return switch (config.plan().proposer()) {
+    /**
+     * Those of the plan, in its order.
+     *
+     * @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when a model is not there
+     */
+    public List<Proposer> proposers(PipelineConfig config) {
+        return config.plan().proposers().stream()
+                .map(kind -> proposer(kind, config))
+                .toList();
+    }
+
+    private Proposer proposer(Plan.Proposer kind, PipelineConfig config) {
+        return switch (kind) {
+            case PROMPTS -> new PromptProposer(config.plan(), runtime);
             case MOTION -> new MotionProposer(config.plan(), fusion);
             case CUTS -> new CutProposer(config, runtime);
             case DETECTOR ->
@@ -65,9 +77,19 @@ public record Networks(
         return new SamRefiner(runtime, outline.model(), new DisFlow(FlowConfig.DEFAULT));
     }
 
-    /** Looks at the models that the settings name, without loading them. */
-    ChunkKeys keys(VideoInfo video, PipelineConfig config) {
-        Proposer proposer = proposer(config);
+    /** The keys of each proposer, which share flow and shots. It looks at the models that the settings name, without loading them. */
+    List<ChunkKeys> keys(VideoInfo video, PipelineConfig config) {
+        return proposers(config).stream()
+                .map(proposer -> keys(video, config, proposer))
+                .toList();
+    }
+
+    /** The keys of the proposer that takes a step. */
+    ChunkKeys keys(VideoInfo video, PipelineConfig config, Step step) {
+        return keys(video, config, proposer(config.plan().proposer(step), config));
+    }
+
+    private ChunkKeys keys(VideoInfo video, PipelineConfig config, Proposer proposer) {
         Map<Step, List<ModelUse>> models = new HashMap<>(proposer.models());
         String sam = "";
         Optional<String> samName = config.plan().sam(proposer.traits());

@@ -3,6 +3,7 @@ package io.flowcut.activities.label;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.StepKey;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
@@ -23,6 +24,11 @@ public interface Proposer {
         return List.of();
     }
 
+    /** What outputs say has named its objects. */
+    default String name() {
+        return PipelineConfig.MODEL;
+    }
+
     /** What else of a chunk is kept in the store, so that a run with other settings finds it. */
     default List<StepKey> kept(ChunkKeys keys, FrameRange chunk) {
         return List.of();
@@ -39,7 +45,7 @@ public interface Proposer {
     /**
      * Runs one of the steps that {@link Plan.Proposer} lists for it, unless the result is stored.
      *
-     * @param frames a chunk, or the whole video for {@link Step#OBJECTS}
+     * @param frames a chunk, or the whole video for {@link Step#OBJECTS} and {@link Step#PROMPTS}
      */
     StepStats run(Step step, ChunkKeys keys, FrameRange frames, Host host, StepProgress progress);
 }

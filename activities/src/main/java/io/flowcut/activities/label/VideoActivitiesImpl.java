@@ -1,6 +1,5 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.crf.CrfStep;
 import io.flowcut.activities.crf.MaskRefiner;
 import io.flowcut.activities.crf.RefinerLending;
@@ -9,8 +8,8 @@ import io.flowcut.activities.instances.Shots;
 import io.flowcut.activities.instances.sam.BoxSegmenter;
 import io.flowcut.activities.instances.sam.SamRefiner;
 import io.flowcut.activities.instances.sam.SamStep;
-import io.flowcut.activities.matching.VideoMatching;
 import io.flowcut.activities.matching.VideoMotion;
+import io.flowcut.activities.prompts.VideoPrompts;
 import io.flowcut.activities.step.ActivityBoundary;
 import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.step.Lending;
@@ -18,19 +17,15 @@ import io.flowcut.activities.step.Records;
 import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.ComputedList;
-import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.CrfConfig;
-import io.flowcut.workflows.config.DetectorConfig;
-import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities;
 import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
@@ -66,6 +61,12 @@ public final class VideoActivitiesImpl implements VideoActivities {
         return ActivityBoundary.call(progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 VideoInfo info = prober.probe(source, progress);
+                if (source.prompts().isPresent()) {
+                    // Prompts that do not fit are refused before any work is done.
+                    try (VideoPrompts prompts = new VideoPrompts(info, store, progress)) {
+                        prompts.requireSomeIn(info.labelled());
+                    }
+                }
                 return info.probedIn(time.seconds());
             }
         });
@@ -74,20 +75,27 @@ public final class VideoActivitiesImpl implements VideoActivities {
     @Override
     public ChunksMissing findMissing(ChunkSearch search) {
         return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = networks.keys(search.video(), search.config());
-            Function<FrameRange, List<StepKey>> needed =
-                    search.refined() ? chunk -> List.of(keys.masks(chunk)) : keys::onHost;
-            List<FrameRange> chunks = search.refined() ? keys.stretches() : keys.chunks();
+            List<ChunkKeys> all = networks.keys(search.video(), search.config());
+            Function<FrameRange, Stream<StepKey>> needed = chunk -> all.stream()
+                    .flatMap(keys -> search.refined()
+                            ? keys.within(chunk).stream().map(keys::masks)
+                            : keys.onHost(chunk).stream());
+            List<FrameRange> chunks =
+                    search.refined() ? all.get(0).stretches() : all.get(0).chunks();
             // A video that an earlier program began asks for as many stretches as it has chunks.
             int end = Math.min(search.end(), chunks.size());
             // Side by side, for each question may be a call to an object store.
             List<Integer> missing = IntStream.range(search.first(), end)
                     .parallel()
-                    .filter(chunk -> !needed.apply(chunks.get(chunk)).stream().allMatch(key -> store.has(key.hex())))
+                    .filter(chunk -> !needed.apply(chunks.get(chunk)).allMatch(key -> store.has(key.hex())))
                     .boxed()
                     .toList();
             List<StepStats> steps = search.config().plan().steps().stream()
-                    .map(step -> StepStats.timed(step.label(), 0).with(keys.models(step)))
+                    .map(step -> StepStats.timed(step.label(), 0)
+                            .with(all.stream()
+                                    .flatMap(keys -> keys.models(step).stream())
+                                    .distinct()
+                                    .toList()))
                     .toList();
             return new ChunksMissing(missing, steps);
         });
@@ -96,7 +104,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
     @Override
     public ObjectsFound findObjects(ChunkRequest video) {
         return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = networks.keys(video.video().view(), video.config());
+            ChunkKeys keys = networks.keys(video.video().view(), video.config(), Step.OBJECTS);
             Shots shots = new Shots(store, keys.shots());
             StepStats stats = shots.find(keys.ofChunks(), progress);
             if (video.config().plan().proposesInWholeVideo()) {
@@ -105,20 +113,36 @@ public final class VideoActivitiesImpl implements VideoActivities {
                         .plus(StepStats.timed(stats.step(), stats.seconds()));
             }
             View view = View.of(video.video(), store);
-            return new ObjectsFound(shots.starts().stream().map(view::start).toList(), stats);
+            return new ObjectsFound(
+                    shots.starts().stream().map(view::start).toList(), stats, hasPromptsToFollow(video));
         });
+    }
+
+    private boolean hasPromptsToFollow(ChunkRequest video) {
+        if (!video.config().plan().has(Plan.Proposer.PROMPTS)) {
+            return false;
+        }
+        ChunkKeys keys = networks.keys(video.video().view(), video.config(), Step.PROMPTS);
+        return !keys.chunks().parallelStream()
+                .allMatch(chunk -> store.has(keys.proposals(chunk).hex()));
     }
 
     @Override
     public StepStats refineMasks(ChunkRequest chunk) {
         return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = networks.keys(chunk.video(), chunk.config());
-            if (keys.proposer().traits().keyFrames()) {
-                return segment(keys, chunk.frames(), progress);
+            StepStats all = StepStats.timed(Step.CRF.label(), 0);
+            for (ChunkKeys keys : networks.keys(chunk.video(), chunk.config())) {
+                StepStats own = keys.within(chunk.frames()).stream()
+                        .map(frames -> keys.proposer().traits().keyFrames()
+                                ? segment(keys, frames, progress)
+                                : keys.samTracks()
+                                        ? outline(chunk, keys, progress)
+                                        : refine(chunk.video(), frames, keys, progress))
+                        .reduce(StepStats.timed(all.step(), 0), StepStats::plus);
+                // Each frame counts once, however many proposers it has.
+                all = own.plus(StepStats.timed(all.step(), all.seconds()).with(all.models()));
             }
-            return chunk.config().plan().samTracks()
-                    ? outline(chunk, keys, progress)
-                    : refine(chunk.video(), chunk.frames(), keys, progress);
+            return all;
         });
     }
 
@@ -186,43 +210,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     @Override
     public MatchingResult matchMasks(ChunkRequest video) {
-        return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = networks.keys(video.video().view(), video.config());
-            List<VideoMatching.Chunk> masks =
-                    ComputedList.of(keys.stretches(), stretch -> new VideoMatching.Chunk(stretch, keys.masks(stretch)));
-            List<VideoMatching.Chunk> outlines = video.config().plan().samTracks() ? masks : List.of();
-            VideoMatching.Sources sources = new VideoMatching.Sources(
-                    ComputedList.of(keys.chunks(), chunk -> new VideoMatching.Chunk(chunk, keys.coarseFlow(chunk))),
-                    masks,
-                    () -> Stream.concat(
-                                    ComputedList.of(keys.chunks(), keys::all).stream(),
-                                    outlines.stream().map(stretch -> List.of(stretch.key())))
-                            .flatMap(List::stream)
-                            .iterator());
-            MatchingResult matched = new VideoMatching(store)
-                    .process(
-                            video.video(),
-                            sources,
-                            new Shots(store, keys.shots()).starts(),
-                            video.config().matching(),
-                            keys.proposer().traits(),
-                            progress.counting(
-                                    "frames matched", video.video().view().frames()));
-            List<String> classes = keys.proposer().classes(store);
-            return classes.isEmpty()
-                    ? matched
-                    : matched.with(namedByProposer(video.config().detector(), classes, matched));
-        });
-    }
-
-    private Naming namedByProposer(DetectorConfig detector, List<String> classes, MatchingResult matched) {
-        ClassDefinitions definitions = new ClassDefinitions(
-                classes.stream().map(ClassDefinitions.Definition::of).toList(), List.of());
-        return new Naming(
-                detector.named() ? detector.name() : PipelineConfig.MODEL,
-                definitions.store(store),
-                JsonLines.store(store, List.of()),
-                matched.chunks(),
-                0);
+        return ActivityBoundary.call(progress -> new ProposerMatching(store, video.video(), progress)
+                .process(networks.keys(video.video().view(), video.config())));
     }
 }

@@ -38,6 +38,17 @@ public record Box(int left, int top, int width, int height) {
         return new Box(left + x, top + y, width, height);
     }
 
+    /** @param share of the way from this box to the other */
+    public Box towards(Box other, double share) {
+        int x = between(left, other.left, share);
+        int y = between(top, other.top, share);
+        return new Box(x, y, between(right(), other.right(), share) - x, between(bottom(), other.bottom(), share) - y);
+    }
+
+    private static int between(int first, int second, double share) {
+        return (int) Math.round(first + share * (second - first));
+    }
+
     public double iou(Box other) {
         long shared = within(other).area();
         return shared == 0 ? 0 : (double) shared / (area() + other.area() - shared);

@@ -4,8 +4,8 @@ import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.FrameObjects;
+import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.motion.BilinearSampler;
 import io.flowcut.activities.motion.CameraMotion.Homography;
 import io.flowcut.activities.motion.FlowField;
 import io.flowcut.workflows.config.MatchingConfig;
@@ -36,6 +36,11 @@ final class KeyFrameTracking {
     private final MatchingConfig config;
     private final MaskSpill spill;
     private final TrackBuilder builder;
+    private final boolean prompts;
+
+    /** The objects whose identities the user gave, which need no matching. */
+    private final TrackSheet given;
+
     private final IntStream.Builder keys = IntStream.builder();
 
     /** The last key frame, which waits for its motion to the next one. */
@@ -54,6 +59,8 @@ final class KeyFrameTracking {
         this.config = config;
         this.spill = spill;
         builder = new TrackBuilder(config, traits, spill);
+        prompts = traits.output() == Plan.Output.PROMPTS;
+        given = new TrackSheet(spill);
     }
 
     /**
@@ -69,7 +76,7 @@ final class KeyFrameTracking {
             for (int i = since.size() - 1; i > 0; i--) {
                 steps.add(since.get(i).flow().backward());
             }
-            back = chain(steps);
+            back = FlowPath.chain(steps);
             waiting = objects.get();
             since.clear();
             keys.add(frames);
@@ -82,27 +89,24 @@ final class KeyFrameTracking {
         if (waiting != null) {
             Homography camera =
                     since.stream().map(Motion::camera).reduce(Homography.IDENTITY, (first, next) -> next.after(first));
-            Optional<FlowField> forward =
-                    chain(since.stream().map(motion -> motion.flow().forward()).toList());
+            Optional<FlowField> forward = FlowPath.chain(
+                    since.stream().map(motion -> motion.flow().forward()).toList());
+            List<FrameObject> open = new ArrayList<>();
+            for (FrameObject object : prompts ? waiting.objects() : distinct(waiting.objects())) {
+                if (Identity.isGiven(object.identity())) {
+                    String name = object.category();
+                    given.add(
+                            Objects.requireNonNull(object.identity()).number(),
+                            name == null ? null : new TrackClass(name, null),
+                            new TrackMask(tracked, object.mask(), object.score()));
+                } else {
+                    open.add(object);
+                }
+            }
             builder.add(
-                    new FrameObjects(tracked++, waiting.width(), waiting.height(), distinct(waiting.objects())),
+                    new FrameObjects(tracked++, waiting.width(), waiting.height(), open),
                     new Motion(new FlowPair(forward, back), camera));
         }
-    }
-
-    /** The flow that leads through several frames, one after the other. */
-    private static Optional<FlowField> chain(List<Optional<FlowField>> steps) {
-        return steps.stream().flatMap(Optional::stream).reduce((first, next) -> {
-            BilinearSampler sampler = new BilinearSampler(next.width(), next.height());
-            float[] sum = first.vectors().clone();
-            for (int i = 0; i < sum.length; i += 2) {
-                int row = i / 2 / first.width();
-                sampler.moveTo(i / 2 % first.width() + sum[i], row + sum[i + 1]);
-                sum[i] += sampler.value(next.vectors(), 2, 0);
-                sum[i + 1] += sampler.value(next.vectors(), 2, 1);
-            }
-            return new FlowField(first.width(), first.height(), sum);
-        });
     }
 
     /** Leaves out second detections of an object, and those of a part or a group of objects. */
@@ -126,16 +130,24 @@ final class KeyFrameTracking {
     }
 
     /**
-     * The tracks of the shot with masks in all frames, the best first; to be called once. No pixel is in two tracks.
+     * The tracks of the shot with masks in all frames; to be called once. No pixel is in two tracks. Those with given identities come first,
+     * under their numbers, and then the best of the others.
      *
      * @param motions gives the motion of the shot's frames once more
      */
     List<Track> finish(Supplier<Motion> motions) {
         track();
-        List<Track> confident = builder.finish().stream()
-                .filter(track -> track.masks().stream().anyMatch(mask -> mask.score() >= CONFIDENT))
-                .toList();
-        return new MaskInterpolation(keys.build().toArray(), frames, config.maxGap(), spill)
-                .process(confident, motions);
+        List<Track> tracks = new ArrayList<>(given.tracks());
+        int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
+        for (Track track : builder.finish()) {
+            if (prompts || track.masks().stream().anyMatch(mask -> mask.score() >= CONFIDENT)) {
+                tracks.add(track.numbered(++last));
+            }
+        }
+        return new MaskInterpolation(keys.build().toArray(), frames, config.maxGap(), spill).process(tracks, motions);
+    }
+
+    boolean isGiven(Track track) {
+        return given.has(track.id());
     }
 }

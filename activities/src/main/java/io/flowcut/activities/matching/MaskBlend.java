@@ -1,60 +1,111 @@
 package io.flowcut.activities.matching;
 
+import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.BoxedMask;
+import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.motion.BilinearSampler;
+import io.flowcut.activities.motion.FlowField;
+import java.util.Optional;
 
-/** The shapes between two masks, by interpolating their boxes and their signed distances (Raya and Udupa 1990, shape-based interpolation). */
+/**
+ * The shapes between two masks, by interpolating their boxes and their signed distances (Raya and Udupa 1990, shape-based interpolation). That
+ * suits what moves as a whole. Arms and legs do not, so the distances are also read where the flow of each pixel leads.
+ */
 final class MaskBlend {
+    /** What the flow counts beside the boxes. */
+    private static final double WARPED = Double.parseDouble(System.getProperty("warped", "0.5"));
+
+    /** Share of the box by which the flow may carry a part beyond it. */
+    private static final double MARGIN = 0.15;
+
     private final Shape from;
     private final Shape to;
+    private final int width;
+    private final int height;
 
-    MaskBlend(BoxedMask from, BoxedMask to) {
-        this.from = new Shape(from);
-        this.to = new Shape(to);
+    MaskBlend(Rle from, Rle to) {
+        this.from = new Shape(BoxedMask.of(from));
+        this.to = new Shape(BoxedMask.of(to));
+        width = from.width();
+        height = from.height();
     }
 
-    /** @param share of the way from the first mask to the second */
-    BoxedMask at(double share) {
-        int left = between(from.box.left(), to.box.left(), share);
-        int top = between(from.box.top(), to.box.top(), share);
-        Box box = new Box(
-                left,
-                top,
-                between(from.box.right(), to.box.right(), share) - left,
-                between(from.box.bottom(), to.box.bottom(), share) - top);
-        BinaryMask inside = BinaryMask.empty(box.width(), box.height());
-        for (int y = 0, i = 0; y < box.height(); y++) {
-            for (int x = 0; x < box.width(); x++, i++) {
-                float across = (x + 0.5f) / box.width();
-                float down = (y + 0.5f) / box.height();
-                inside.pixels()[i] =
-                        (byte) ((1 - share) * from.at(across, down) + share * to.at(across, down) > 0 ? 1 : 0);
+    BoxedMask from() {
+        return from.mask;
+    }
+
+    BoxedMask to() {
+        return to.mask;
+    }
+
+    /**
+     * @param share of the way from the first mask to the second
+     * @param offset how far the object is from the straight line between them: x and y
+     * @param flow from this frame back to the first mask and forward to the second, as far as it is known
+     */
+    Rle at(double share, double[] offset, FlowPair flow) {
+        Box box = from.mask.box().towards(to.mask.box(), share).moved((int) Math.round(offset[0]), (int)
+                Math.round(offset[1]));
+        Optional<Warp> back = flow.backward().map(Warp::new);
+        Optional<Warp> forward = flow.forward().map(Warp::new);
+        boolean warps = back.isPresent() && forward.isPresent();
+        Box reach = warps ? box.grown(MARGIN) : box;
+        BinaryMask inside = BinaryMask.empty(reach.width(), reach.height());
+        for (int y = reach.top(), i = 0; y < reach.bottom(); y++) {
+            for (int x = reach.left(); x < reach.right(); x++, i++) {
+                float across = (x - box.left() + 0.5f) / box.width();
+                float down = (y - box.top() + 0.5f) / box.height();
+                double distance = (1 - share) * from.inBox(across, down) + share * to.inBox(across, down);
+                if (warps) {
+                    distance += WARPED
+                            * ((1 - share) * back.get().read(from, x, y)
+                                    + share * forward.get().read(to, x, y)
+                                    - distance);
+                }
+                inside.pixels()[i] = (byte) (distance > 0 ? 1 : 0);
             }
         }
-        return new BoxedMask(box, inside);
+        return new BoxedMask(reach, inside).inFrame(width, height);
     }
 
-    private static int between(int first, int second, double share) {
-        return (int) Math.round(first + share * (second - first));
+    /** A flow field that is read at the pixels of the frame. */
+    private final class Warp {
+        private final FlowField flow;
+        private final BilinearSampler sampler;
+        private final float across;
+        private final float down;
+
+        Warp(FlowField flow) {
+            this.flow = flow;
+            sampler = new BilinearSampler(flow.width(), flow.height());
+            across = (float) flow.width() / width;
+            down = (float) flow.height() / height;
+        }
+
+        float read(Shape shape, int x, int y) {
+            sampler.moveTo((x + 0.5f) * across - 0.5f, (y + 0.5f) * down - 0.5f);
+            return shape.at(
+                    x + sampler.value(flow.vectors(), 2, 0) / across, y + sampler.value(flow.vectors(), 2, 1) / down);
+        }
     }
 
-    /** The distance of each pixel of a box from the border of its mask: positive inside, and negative outside. */
+    /** The distance of each pixel around a mask from its border: positive inside, and negative outside. */
     private static final class Shape {
-        private final Box box;
+        private final BoxedMask mask;
         private final Box padded;
         private final float[] distances;
         private final BilinearSampler sampler;
 
         Shape(BoxedMask mask) {
-            box = mask.box();
+            this.mask = mask;
             // The edge of the plane counts as a border, so it is kept away.
-            padded = box.grown(0.25);
+            padded = mask.box().grown(0.25);
             int width = padded.width();
             byte[] pixels = new byte[width * padded.height()];
-            box.moved(-padded.left(), -padded.top()).paste(mask.inside().pixels(), pixels, width);
+            mask.box().moved(-padded.left(), -padded.top()).paste(mask.inside().pixels(), pixels, width);
             try (PlaneFilter filter = new PlaneFilter()) {
                 distances = filter.depth(pixels, width, padded.height());
                 for (int i = 0; i < pixels.length; i++) {
@@ -69,10 +120,13 @@ final class MaskBlend {
         }
 
         /** At a place that is given in shares of the box. */
-        float at(float across, float down) {
-            sampler.moveTo(
-                    box.left() - padded.left() + across * box.width() - 0.5f,
-                    box.top() - padded.top() + down * box.height() - 0.5f);
+        float inBox(float across, float down) {
+            Box box = mask.box();
+            return at(box.left() + across * box.width() - 0.5f, box.top() + down * box.height() - 0.5f);
+        }
+
+        float at(float x, float y) {
+            sampler.moveTo(x - padded.left(), y - padded.top());
             return sampler.value(distances, 1, 0);
         }
     }

@@ -8,9 +8,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -81,7 +84,7 @@ final class MaskInterpolation {
             List<TrackMask> masks = one.masks().build();
             if (!masks.isEmpty()) {
                 filled.add(new Track(
-                        filled.size() + 1,
+                        one.track().id(),
                         one.track().score(),
                         masks,
                         one.track().named()));
@@ -105,6 +108,9 @@ final class MaskInterpolation {
         private final List<Motion> motion;
 
         private final List<List<Claim>> claims;
+
+        /** The flow from a frame to the key frames on both sides. */
+        private final Map<Integer, FlowPair> toKeyFrames = new HashMap<>();
 
         Interval(int key, List<Motion> motion) {
             this.key = key;
@@ -141,11 +147,21 @@ final class MaskInterpolation {
         private void carry(Filling owner, TrackMask seen, boolean forward, int from, int to) {
             Rle whole = seen.mask();
             BoxedMask mask = BoxedMask.of(whole);
-            double[][] path = path(mask, whole.width(), forward);
+            double[][] path = FlowPath.of(mask, motion, whole.width(), forward);
             for (int step = from; step < to; step++) {
                 Rle moved = mask.moved(path[step][0], path[step][1]).inFrame(whole.width(), whole.height());
                 claims.get(step).add(new Claim(owner, moved, seen.score(), false));
             }
+        }
+
+        private FlowPair chained(int step) {
+            return new FlowPair(
+                    FlowPath.chain(IntStream.range(step, length)
+                            .mapToObj(i -> motion.get(i).flow().forward())
+                            .toList()),
+                    FlowPath.chain(IntStream.range(0, step)
+                            .mapToObj(i -> motion.get(step - i).flow().backward())
+                            .toList()));
         }
 
         private void blend(Filling owner, TrackMask before, TrackMask after) {
@@ -157,40 +173,24 @@ final class MaskInterpolation {
                 return;
             }
             int width = before.mask().width();
-            BoxedMask from = BoxedMask.of(before.mask());
-            BoxedMask to = BoxedMask.of(after.mask());
+            MaskBlend blend = new MaskBlend(before.mask(), after.mask());
             boolean missed = after.frame() - before.frame() > 1;
 
-            double[][] forward = missed ? new double[length + 1][2] : path(from, width, true);
-            double[][] backward = missed ? forward : path(to, width, false);
-            MaskBlend blend = new MaskBlend(from, to);
+            double[][] forward = missed ? new double[length + 1][2] : FlowPath.of(blend.from(), motion, width, true);
+            double[][] backward = missed ? forward : FlowPath.of(blend.to(), motion, width, false);
+
             for (int step = firstBlended; step < length; step++) {
                 double share =
                         (double) (first + step - keys[before.frame()]) / (keys[after.frame()] - keys[before.frame()]);
 
-                Rle mask = blend.at(share)
-                        .moved(
-                                (1 - share) * forward[step][0] + share * backward[step][0],
-                                (1 - share) * forward[step][1] + share * backward[step][1])
-                        .inFrame(width, before.mask().height());
+                double[] offset = {
+                    (1 - share) * forward[step][0] + share * backward[step][0],
+                    (1 - share) * forward[step][1] + share * backward[step][1]
+                };
+                Rle mask = blend.at(
+                        share, offset, missed ? FlowPair.NONE : toKeyFrames.computeIfAbsent(step, this::chained));
                 claims.get(step).add(new Claim(owner, mask, Math.min(before.score(), after.score()), missed));
             }
-        }
-
-        /** For each frame, how far flow has carried a mask from the beginning of the interval, or back from its end. */
-        private double[][] path(BoxedMask mask, int width, boolean forward) {
-            double[][] path = new double[length + 1][2];
-            for (int i = 0; i + 1 < motion.size(); i++) {
-                int step = forward ? i : length - i;
-                double[] at = path[step];
-                FlowPair flow = motion.get(step).flow();
-                BoxedMask there = mask.moved(at[0], at[1]);
-                double[] shift = (forward ? flow.forward() : flow.backward())
-                        .map(field -> RigidMask.shift(there, field, (double) field.width() / width))
-                        .orElse(new double[2]);
-                path[forward ? step + 1 : step - 1] = new double[] {at[0] + shift[0], at[1] + shift[1]};
-            }
-            return path;
         }
     }
 

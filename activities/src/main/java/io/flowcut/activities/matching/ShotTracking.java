@@ -10,6 +10,8 @@ import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.FrameRange;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,6 +29,11 @@ final class ShotTracking implements AutoCloseable {
     private final VideoMotion motionsAgain;
 
     private final SegmentBuilder segments;
+    private final List<Track> found = new ArrayList<>();
+
+    /** The tracks whose identities the user gave. They go on from shot to shot. */
+    private final TrackSheet given;
+
     private int masks;
 
     /**
@@ -49,16 +56,33 @@ final class ShotTracking implements AutoCloseable {
         this.records = records;
         this.motions = motions.get();
         motionsAgain = motions.get();
+        given = new TrackSheet(spill);
         segments = new SegmentBuilder(config, segment -> sink.accept(segment.inWhole(view)));
     }
 
-    /** The tracks of the next shot, in frames and pixels of the whole video. */
-    List<Track> process(FrameRange shot, StepProgress progress) {
+    /** Takes the next shot. */
+    void process(FrameRange shot, StepProgress progress) {
         segments.cut();
-        List<Track> tracks = traits.keyFrames() ? fromKeyFrames(shot, progress) : fromAllFrames(shot, progress);
-        return tracks.stream()
-                .flatMap(track -> track.inWhole(view, shot.first(), spill).stream())
-                .toList();
+        if (traits.keyFrames()) {
+            fromKeyFrames(shot, progress);
+        } else {
+            fromAllFrames(shot, progress)
+                    .forEach(track -> track.inWhole(view, shot.first(), spill).ifPresent(found::add));
+        }
+    }
+
+    /** The tracks of all shots, in frames and pixels of the whole video. The best gets the lowest number that the user has not given. */
+    List<Track> finish() {
+        List<Track> tracks = new ArrayList<>(given.tracks());
+        int id = 0;
+        for (Track track : TrackBuilder.ranked(found)) {
+            do {
+                id++;
+            } while (given.has(id));
+            tracks.add(track.numbered(id));
+        }
+        tracks.sort(Comparator.comparingInt(Track::id));
+        return tracks;
     }
 
     private List<Track> fromAllFrames(FrameRange shot, StepProgress progress) {
@@ -76,7 +100,7 @@ final class ShotTracking implements AutoCloseable {
     }
 
     /** Segments are made of the tracks here, since only they have masks in all frames. */
-    private List<Track> fromKeyFrames(FrameRange shot, StepProgress progress) {
+    private void fromKeyFrames(FrameRange shot, StepProgress progress) {
         KeyFrameCodec codec = new KeyFrameCodec();
         KeyFrameTracking tracking = new KeyFrameTracking(config, traits, spill);
         for (int t = shot.first(); t < shot.end(); t++) {
@@ -97,7 +121,15 @@ final class ShotTracking implements AutoCloseable {
                 filled.finished(0);
             }
         }
-        return tracks;
+        for (Track track : tracks) {
+            track.inWhole(view, shot.first(), spill).ifPresent(whole -> {
+                if (tracking.isGiven(track)) {
+                    whole.masks().forEach(mask -> given.add(whole.id(), whole.named(), mask));
+                } else {
+                    found.add(whole);
+                }
+            });
+        }
     }
 
     private FrameObjects usable(FrameObjects frame) {

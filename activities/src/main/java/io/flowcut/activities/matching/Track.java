@@ -55,6 +55,10 @@ public record Track(
         return new Track(number, score, masks, named);
     }
 
+    public Track scored(double other) {
+        return new Track(id, other, masks, named);
+    }
+
     /** The frames from its first to its last one. */
     public FrameRange span() {
         return new FrameRange(masks.get(0).frame(), masks.get(masks.size() - 1).frame() + 1);

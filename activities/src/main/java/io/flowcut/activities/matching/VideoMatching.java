@@ -17,9 +17,11 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** The matching step: segments and tracks of one video from the masks of its chunks. */
@@ -70,17 +72,75 @@ public final class VideoMatching {
             MatchingConfig config,
             Plan.Traits traits,
             StepProgress progress) {
+        Sha256 masks = new Sha256();
+        sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
+        String key = StepKey.of(STEP, VERSION)
+                .input(masks.hex() + System.getProperty("warped", ""))
+                .input(video.source().videoId())
+                .config(config)
+                .hex();
+        return stored(video, key, () -> compute(video, sources, shots, config, traits, progress));
+    }
+
+    /**
+     * Makes one set of tracks of what proposers found, or finds what an earlier run made of the same ones.
+     *
+     * @param identity tells apart whatever combines them differently
+     * @param combination gets the tracks of each proposer
+     */
+    public MatchingResult combine(
+            VideoInfo video,
+            List<MatchingResult> parts,
+            List<Integer> shots,
+            MatchingConfig config,
+            String identity,
+            BiFunction<List<List<Track>>, MaskSpill, List<Track>> combination,
+            StepProgress progress) {
+        StepKey key = StepKey.of("combination", VERSION)
+                .input(identity)
+                .input(video.view().digest())
+                .config(config);
+        for (MatchingResult part : parts) {
+            key = key.input(part.tracks()).input(part.chunks());
+        }
+        MatchingResult all = stored(video, key.hex(), () -> {
+            try (MaskSpill spill = MaskSpill.beside(store, progress);
+                    JsonLines segments = new JsonLines(store)) {
+                List<Track> tracks = combination.apply(
+                        parts.stream()
+                                .map(part -> VideoTracks.read(store, part.tracks(), spill))
+                                .toList(),
+                        spill);
+                View view = View.of(video, store);
+                StepProgress written = progress.tally("segments written");
+                int masks = SegmentBuilder.build(
+                        new VideoTracks(
+                                video.source().videoId(), video.frames(), video.width(), video.height(), tracks),
+                        view,
+                        shots.stream().map(view::start).toList(),
+                        config,
+                        segment -> {
+                            segments.write(segment);
+                            written.finished(0);
+                        });
+                Counts counts = new Counts(masks, tracks.size(), segments.count());
+                ArtifactRef kept = StoredJson.write(
+                        store,
+                        parts.stream()
+                                .flatMap(part -> Stream.of(part.chunks(), part.tracks(), part.segments()))
+                                .toList());
+                return new Found(kept, JsonLines.store(store, tracks), segments.commit(), counts);
+            }
+        });
+        double seconds =
+                parts.stream().mapToDouble(part -> part.stats().seconds()).sum();
+        return all.with(all.stats().plus(StepStats.timed(STEP, seconds)));
+    }
+
+    private MatchingResult stored(VideoInfo video, String key, Supplier<Found> compute) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            Sha256 masks = new Sha256();
-            sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
-            String key = StepKey.of(STEP, VERSION)
-                    .input(masks.hex())
-                    .input(video.source().videoId())
-                    .config(config)
-                    .hex();
             Optional<Found> known = find(key);
-            Found found =
-                    known.isPresent() ? known.get() : compute(video, sources, shots, config, traits, progress, key);
+            Found found = known.orElseGet(() -> keep(key, compute.get()));
             int frames = video.view().frames();
             int reused = known.isPresent() ? frames : 0;
             return new MatchingResult(
@@ -111,8 +171,7 @@ public final class VideoMatching {
             List<Integer> shots,
             MatchingConfig config,
             Plan.Traits traits,
-            StepProgress progress,
-            String key) {
+            StepProgress progress) {
         View view = View.of(video, store);
 
         try (MaskSpill spill = MaskSpill.beside(store, progress);
@@ -125,13 +184,13 @@ public final class VideoMatching {
                         records(sources.masks()),
                         () -> new VideoMotion(records(sources.coarseFlow())),
                         writer::write)) {
-            List<Track> found = new ArrayList<>();
+
             for (int shot = 0; shot < shots.size(); shot++) {
-                found.addAll(tracking.process(
+                tracking.process(
                         new FrameRange(shots.get(shot), shot + 1 < shots.size() ? shots.get(shot + 1) : view.frames()),
-                        progress));
+                        progress);
             }
-            List<Track> tracks = TrackBuilder.ranked(found);
+            List<Track> tracks = tracking.finish();
             Counts counts = new Counts(tracking.masks(), tracks.size(), writer.count());
             // What the tracks were made from is kept as long as they are.
             StepProgress listed = progress.tally("chunks listed");
@@ -143,13 +202,16 @@ public final class VideoMatching {
                             })
                             .iterator();
             ArtifactRef kept = StoredJson.write(store, stored);
-            Found made = new Found(kept, JsonLines.store(store, tracks), writer.commit(), counts);
-            store.link(key + CHUNKS, made.chunks());
-            store.link(key + SEGMENTS, made.segments());
-            store.link(key + TRACKS, made.tracks());
-            store.link(key, StoredJson.write(store, counts));
-            return made;
+            return new Found(kept, JsonLines.store(store, tracks), writer.commit(), counts);
         }
+    }
+
+    private Found keep(String key, Found made) {
+        store.link(key + CHUNKS, made.chunks());
+        store.link(key + SEGMENTS, made.segments());
+        store.link(key + TRACKS, made.tracks());
+        store.link(key, StoredJson.write(store, made.counts()));
+        return made;
     }
 
     private ChunkedRecords records(List<Chunk> chunks) {

@@ -7,6 +7,7 @@ import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.video.View;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
@@ -36,18 +37,33 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
     /** The same, for as long as a spill is open. */
     public static VideoTracks read(ArtifactStore store, VideoResult video, MaskSpill spill) {
         VideoInfo info = video.info();
+        return new VideoTracks(
+                info.source().videoId(),
+                info.frames(),
+                info.width(),
+                info.height(),
+                read(store, video.tracks(), spill));
+    }
+
+    static List<Track> read(ArtifactStore store, ArtifactRef stored, MaskSpill spill) {
         List<Track> tracks = new ArrayList<>();
-        try (JsonLines.Reader<Track> reader = open(store, video, spill)) {
+        try (JsonLines.Reader<Track> reader = open(store, stored, spill)) {
             reader.forEachRemaining(tracks::add);
         }
-        return new VideoTracks(info.source().videoId(), info.frames(), info.width(), info.height(), tracks);
+        return tracks;
     }
 
     /** Hands over one track after the other. The list of its masks is not to be kept. */
     public static void forEach(
             ArtifactStore store, VideoResult video, StepProgress progress, Consumer<Track> consumer) {
+        forEach(store, video.tracks(), progress, consumer);
+    }
+
+    /** The same of any stored tracks. */
+    public static void forEach(
+            ArtifactStore store, ArtifactRef tracks, StepProgress progress, Consumer<Track> consumer) {
         try (MaskSpill spill = MaskSpill.beside(store, progress);
-                JsonLines.Reader<Track> reader = open(store, video, spill)) {
+                JsonLines.Reader<Track> reader = open(store, tracks, spill)) {
             while (reader.hasNext()) {
                 consumer.accept(reader.next());
                 spill.clear();
@@ -55,10 +71,10 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
         }
     }
 
-    private static JsonLines.Reader<Track> open(ArtifactStore store, VideoResult video, MaskSpill spill) {
+    private static JsonLines.Reader<Track> open(ArtifactStore store, ArtifactRef stored, MaskSpill spill) {
         // A full disk or a stop, which the spill may meet, is no fault of the JSON.
         ObjectReader tracks = Json.COMPACT.readerFor(Track.class).without(DeserializationFeature.WRAP_EXCEPTIONS);
-        return JsonLines.open(store, video.tracks(), tracks.withAttribute(MaskSpill.class, spill));
+        return JsonLines.open(store, stored, tracks.withAttribute(MaskSpill.class, spill));
     }
 
     /** Stores other tracks for a video, and the training segments that they make. */

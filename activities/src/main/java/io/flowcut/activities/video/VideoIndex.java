@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.flowcut.activities.image.PictureReading;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
@@ -257,6 +258,18 @@ public sealed interface VideoIndex {
             return frame -> whole.applyAsDouble(view.places()[frame]);
         }
         return index.seconds();
+    }
+
+    /** The whole video that this is a view of, or the video itself. */
+    static VideoInfo whole(VideoInfo info, ArtifactStore store) {
+        return RecentIndices.read(store, info.index()) instanceof Distinct view ? view.of(info) : info;
+    }
+
+    /** The file names of the frames of a whole video; none unless it is a folder. */
+    static List<String> fileNames(VideoInfo info, ArtifactStore store) {
+        return RecentIndices.read(store, info.index()) instanceof Folder folder
+                ? ComputedList.of(folder.files(), Frame::name)
+                : List.of();
     }
 
     /** Width over height of a pixel, as players show it. */

@@ -1,6 +1,7 @@
 package io.flowcut.activities.video;
 
 import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.FrameObjects;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.ArtifactStore;
@@ -68,6 +69,22 @@ public final class View {
         return ((VideoIndex.Distinct)
                         RecentIndices.read(store, video.distinct().get().index()))
                 .view(video);
+    }
+
+    /** @param view the view as a video of its own */
+    public static View ofView(VideoInfo view, ArtifactStore store) {
+        return RecentIndices.read(store, view.index()) instanceof VideoIndex.Distinct distinct
+                ? distinct.view(view)
+                : of(view, store);
+    }
+
+    public LabelledFrames labelled() {
+        return layout.labelled();
+    }
+
+    /** The rectangle of the whole frame that the view shows. */
+    public Area region() {
+        return layout.region();
     }
 
     Layout layout() {
@@ -166,5 +183,13 @@ public final class View {
                         .map(mask::without)
                         .orElse(mask)
                         .placed(layout.region().x(), layout.region().y(), layout.width(), layout.height());
+    }
+
+    /** A mask of the whole frame as one of the view. */
+    public Rle inView(Rle mask) {
+        Area region = layout.region();
+        return region.pixels() == (long) layout.width() * layout.height()
+                ? mask
+                : Rle.encode(mask.decode().cut(new Box(region.x(), region.y(), region.width(), region.height())));
     }
 }

@@ -1,7 +1,6 @@
 package io.flowcut.activities.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.image.RgbImage;
@@ -75,15 +74,15 @@ class DetectionTest {
                 Definition.of("Traffic_Light"),
                 Definition.of("truck"));
 
-        assertThat(DetectorClasses.match(wanted, KNOWN, "detr"))
+        assertThat(DetectorClasses.match(wanted, KNOWN))
                 .isEqualTo(Map.of("car", "vehicle", "truck", "truck", "traffic light", "Traffic_Light"));
     }
 
     @Test
     void anUnknownClassIsRefusedWithTheNearestNames() {
-        assertThatThrownBy(() -> DetectorClasses.match(List.of(Definition.of("motorbike")), KNOWN, "detr"))
-                .hasMessageStartingWith(
-                        "classes.names: detr does not know \"motorbike\"; the nearest of its 5 classes are motorcycle, ");
+        assertThat(DetectorClasses.unknown(List.of(Definition.of("motorbike")), KNOWN, "detr")
+                        .orElseThrow())
+                .startsWith("detr does not know \"motorbike\"; the nearest of its 5 classes are motorcycle, ");
     }
 
     @Test

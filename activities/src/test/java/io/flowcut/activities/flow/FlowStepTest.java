@@ -108,7 +108,8 @@ class FlowStepTest {
                 c.footage(),
                 c.classes(),
                 c.instances(),
-                c.detector());
+                c.detector(),
+                c.prompts());
     }
 
     /** Motion needs both sides, whatever estimates them; a network's cuts make do with one where flow is slow. */

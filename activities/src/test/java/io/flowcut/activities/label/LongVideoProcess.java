@@ -81,7 +81,8 @@ final class LongVideoProcess {
                 d.footage(),
                 d.classes(),
                 d.instances(),
-                d.detector());
+                d.detector(),
+                d.prompts());
         VideoResult video = match(store, config);
 
         FrameNames names = info -> new ComputedList<>(FRAMES, FrameSource::numbered);

@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.TemporalService;
@@ -89,15 +90,22 @@ abstract class BaseCommand implements Callable<Integer> {
             ConfigOptions options, List<String> settings, Function<StorageConfig, StorageOptions> store) {
         FlowCutConfig given = options.load(environment(), settings);
         RegisteredModels registry = new RegisteredModels(environment());
-        return registry.find(given.pipeline())
+        List<String> all = new ArrayList<>(settings);
+        FlowCutConfig fetched = registry.find(given.pipeline())
                 .map(model -> {
                     terminal().err().println("model: " + model.uri());
-                    List<String> all = new ArrayList<>(settings);
                     all.add(RegisteredModels.setting(given.pipeline()) + "="
                             + registry.fetch(model, store.apply(given.storage())));
                     return options.load(environment(), all);
                 })
                 .orElse(given);
+        return UnknownClasses.find(fetched, fetched.pipeline())
+                .map(cause -> {
+                    note(cause);
+                    all.add(UnknownClasses.SETTING + "=true");
+                    return options.load(environment(), all);
+                })
+                .orElse(fetched);
     }
 
     /** Tells MLflow of an evaluation. What goes wrong is said, and does not fail the command. */

@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
@@ -41,6 +42,11 @@ public final class ClassOptions {
         examples.ifPresent(folder -> settings.add("classes.examples=" + notBlank(folder, "--examples")));
         clusters.ifPresent(count -> settings.add("classes.clusters=" + count));
         return settings;
+    }
+
+    /** Whether a run names its tracks by a list of classes, but does not look for every instance of these. */
+    static boolean suggestCompleteLabels(PipelineConfig config) {
+        return config.classes().byText() && !PipelineConfig.findsEveryInstance(config.labelledBy());
     }
 
     /** An empty setting would turn a feature off without a word. */

@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
             "  flowcut label gate.mp4 --out out/gate --start 1:30 --end 2:00 --ignore 0,0,320,40 --preview",
             "  flowcut label videos/ --out out/named --classes person,car,dog",
             "  flowcut label videos/ --out out/street --detector detr-resnet-50 --classes person,car",
+            "  flowcut label videos/ --out out/masks --prompts boxes/",
             "  flowcut label frames/ --out out/frames --set ncut.maxMasks=5",
             "  flowcut label videos/*.mp4 --out out/all --config settings.yaml --json | tail -1",
             "",
@@ -80,9 +81,7 @@ class LabelCommand extends BaseCommand {
             return preview(new PreviewJob(job), loaded);
         }
         return run(job, loaded, out, temporal.services(environment()), output, labelled -> {
-            if (loaded.pipeline().classes().byText()
-                    && !loaded.pipeline().detector().named()
-                    && !output.quiet) {
+            if (ClassOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
                 note(ClassOptions.NOT_EVERY_INSTANCE);
             }
             return program().reporter().report(labelled, loaded.storage(), output);

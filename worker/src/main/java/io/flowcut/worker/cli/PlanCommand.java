@@ -2,6 +2,7 @@ package io.flowcut.worker.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.label.Networks;
+import io.flowcut.activities.label.Proposer;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.storage.AnyFiles;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -110,30 +112,34 @@ final class PlanCommand extends BaseCommand {
 
     private int printSteps() {
         FlowCutConfig given;
-        Plan.Traits traits;
+        List<Plan.Traits> traits;
         try (WorkFolder work = new WorkFolder()) {
             given = loadWithModel(
                     config, List.of(), storage -> storage.options(work.path().toString()));
             try (ModelRuntime runtime = new ModelRuntime(given.models().open(), "cpu", 0);
                     AnyFiles files = new AnyFiles(given.storage().options(""))) {
-                traits = Networks.of(runtime, Architectures.TRAINABLE, files)
-                        .proposer(given.pipeline())
-                        .traits();
+                traits = Networks.of(runtime, Architectures.TRAINABLE, files).proposers(given.pipeline()).stream()
+                        .map(Proposer::traits)
+                        .toList();
             }
         }
         Plan plan = given.pipeline().plan();
         ConfigSchema schema = new ConfigSchema();
         Map<String, Map<String, Object>> asGiven = schema.sections(given);
-        String proposer = plan.proposer().name().toLowerCase(Locale.ROOT);
+        String proposer = plan.proposers().stream()
+                .map(one -> one.name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining(" and "));
         terminal()
                 .printf(
                         "objects are proposed by %s, with %s masks%n",
-                        proposer, traits.fineMasks() ? "fine" : "coarse");
+                        proposer, traits.stream().allMatch(Plan.Traits::fineMasks) ? "fine" : "coarse");
         List<Object> steps = new ArrayList<>();
         for (Plan.Step step : plan.steps()) {
             terminal().printf("%s, on the queue %s%n", step.label(), plan.queue(step));
             Map<String, Object> settings = new LinkedHashMap<>();
-            plan.settings(step, traits)
+            traits.stream()
+                    .flatMap(one -> plan.settings(step, one).stream())
+                    .distinct()
                     .forEach(part -> schema.sections(part)
                             .forEach((section, values) -> values.forEach((name, value) -> {
                                 Object asked =

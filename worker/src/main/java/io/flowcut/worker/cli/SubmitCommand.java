@@ -90,6 +90,9 @@ final class SubmitCommand extends BaseCommand {
                 Storage storage = new Storage(loaded.storage().shared())) {
             print(job.submit(service.client(), storage, loaded.pipeline(), output, order, again, replace), output);
         }
+        if (ClassOptions.suggestCompleteLabels(loaded.pipeline())) {
+            note(ClassOptions.NOT_EVERY_INSTANCE);
+        }
         return ExitCode.DONE;
     }
 

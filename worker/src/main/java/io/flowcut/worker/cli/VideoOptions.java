@@ -58,6 +58,31 @@ public final class VideoOptions {
                             + " Detectors learn from human annotation. Add one with: flowcut models add facebook/detr-resnet-50.")
     private Optional<String> detector = Optional.empty();
 
+    @Option(
+            names = "--prompts",
+            paramLabel = "PATH",
+            description =
+                    "Make mask tracks of the boxes, polygons, masks or points that you have, in all frames or in some:"
+                            + " MOTChallenge text, a YOLO folder, COCO or YouTube-VIS JSON, CVAT XML or PNG masks. It needs: flowcut models add facebook/sam2.1-hiera-tiny.")
+    private Optional<String> prompts = Optional.empty();
+
+    @Option(
+            names = "--first-frame",
+            paramLabel = "0|1",
+            description = "The number that the prompts give the first frame, where they leave it open.")
+    private Optional<String> firstFrame = Optional.empty();
+
+    @Option(
+            names = "--prompts-size",
+            paramLabel = "WxH",
+            description = "The size of the resized copy that the prompts were drawn on.")
+    private Optional<String> promptsSize = Optional.empty();
+
+    @Option(
+            names = "--add-missing",
+            description = "Also find the objects that the prompts leave out. --detector does so as well.")
+    private boolean addMissing;
+
     @Mixin
     private ClassOptions classes;
 
@@ -66,6 +91,12 @@ public final class VideoOptions {
         List<String> settings = new ArrayList<>(classes.settings());
         detector.ifPresent(
                 model -> settings.add("detector.model=" + forAllWorkers(ClassOptions.notBlank(model, "--detector"))));
+        prompts.ifPresent(path -> settings.add("prompts.path=" + ClassOptions.notBlank(path, "--prompts")));
+        firstFrame.ifPresent(number -> settings.add("prompts.firstFrame=" + number));
+        promptsSize.ifPresent(size -> settings.add("prompts.size=" + size));
+        if (addMissing) {
+            settings.add("prompts.addMissing=true");
+        }
         start.ifPresent(time -> settings.add("footage.start=" + time));
         end.ifPresent(time -> settings.add("footage.end=" + time));
         fps.ifPresent(rate -> settings.add("footage.fps=" + rate));

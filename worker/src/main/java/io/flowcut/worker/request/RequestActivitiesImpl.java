@@ -5,6 +5,7 @@ import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
@@ -64,6 +65,9 @@ final class RequestActivitiesImpl implements RequestActivities {
             if (!config.classes().examples().isEmpty()) {
                 place(config.classes().examples());
             }
+            if (config.prompts().given()) {
+                place(config.prompts().path());
+            }
             place(asked.output());
             return labels.open(
                     asked,
@@ -75,19 +79,23 @@ final class RequestActivitiesImpl implements RequestActivities {
         });
     }
 
-    /** The same settings with a copy of its version in place of a model of MLflow's registry. */
+    /** The same settings with a copy of its version in place of a model of MLflow's registry, and with motion where the detector lacks a class. */
     private PipelineConfig withModel(LabelRequest asked, PipelineConfig given) {
         RegisteredModels registry = new RegisteredModels(environment);
-        return registry.find(given)
-                .map(model -> {
-                    Map<String, Object> settings = new LinkedHashMap<>(asked.settings());
-                    // The last value of a key counts, also against one that is given by section and name.
-                    settings.remove(RegisteredModels.setting(given));
-                    settings.put(RegisteredModels.setting(given), registry.fetch(model, labels.storage()));
-                    return ConfigLoader.ofRequest(settings, PipelineConfig.DEFAULT)
-                            .pipeline();
-                })
+        Map<String, Object> settings = new LinkedHashMap<>(asked.settings());
+        PipelineConfig fetched = registry.find(given)
+                .map(model -> with(settings, RegisteredModels.setting(given), registry.fetch(model, labels.storage())))
                 .orElse(given);
+        return UnknownClasses.find(labels.config(), fetched).isPresent()
+                ? with(settings, UnknownClasses.SETTING, true)
+                : fetched;
+    }
+
+    private static PipelineConfig with(Map<String, Object> settings, String key, Object value) {
+        // The last value of a key counts, also against one that is given by section and name.
+        settings.remove(key);
+        settings.put(key, value);
+        return ConfigLoader.ofRequest(settings, PipelineConfig.DEFAULT).pipeline();
     }
 
     private static boolean knowsAttributes(ActivityExecutionContext context) {

@@ -1,9 +1,12 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.prompts.PromptReader;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactSink;
 import io.flowcut.activities.storage.ArtifactStore;
@@ -106,11 +109,24 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         Location folder = Location.of(RunManifest.published(output));
         KnownVideos known =
                 KnownVideos.read(storage.files(), folder).orElseGet(() -> new StoredLabels(storage).videos(folder));
-        List<VideoSource> videos = new InputResolver(storage, config.footage()).resolve(inputs, known, progress);
+        List<VideoSource> videos = videos(storage, config, known, progress);
         DatasetRequest request = request(storage, videos, config, output, attributes);
         check.accept(request);
         known.write(storage.files(), folder);
         return request;
+    }
+
+    /** The videos of the inputs, with their prompts in the store. */
+    List<VideoSource> videos(Storage storage, PipelineConfig config, KnownVideos known, IntConsumer progress) {
+        InputResolver resolver = new InputResolver(storage, config.footage());
+        List<VideoSource> videos = resolver.resolve(inputs, known, progress);
+        if (!config.prompts().given() && resolver.prompts().isEmpty()) {
+            return videos;
+        }
+        List<ClassDefinitions.Definition> wanted = config.classes().byText()
+                ? ClassFile.of(storage.files(), config.classes().names())
+                : List.of();
+        return new PromptReader(storage, config, wanted).process(videos, resolver.prompts());
     }
 
     /** The request for videos that were found, whose manifest and classes go to the store. */

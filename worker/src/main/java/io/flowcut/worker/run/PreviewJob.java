@@ -1,6 +1,6 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.video.input.InputResolver;
+import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -51,7 +51,7 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
         PipelineConfig config = job.config().pipeline();
         JobClasses.check(config, job.storage());
         steps.check(config);
-        List<VideoSource> all = new InputResolver(job.storage(), config.footage()).resolve(whole.inputs());
+        List<VideoSource> all = whole.videos(job.storage(), config, new KnownVideos(), found -> {});
         List<VideoSource> counted = spread(all, COUNTED);
         List<VideoSource> samples = new ArrayList<>();
         List<VideoSource> refused = new ArrayList<>();
@@ -89,9 +89,11 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
         LabelledFrames labelled = length.labelled();
         int count = (int) Math.max(FEWEST_FRAMES, Math.min(MOST_FRAMES, Math.round(SECONDS * length.rate())));
         int first = (labelled.count() - count) / 2;
+        // Prompts may be in the first frame alone.
+        int from = video.prompts().isPresent() ? 0 : first;
         return first <= 0
                 ? video
-                : video.with(video.settings().between(labelled.frame(first), labelled.frame(first + count)));
+                : video.with(video.settings().between(labelled.frame(from), labelled.frame(from + count)));
     }
 
     @Override

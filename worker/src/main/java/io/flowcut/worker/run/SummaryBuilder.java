@@ -26,6 +26,7 @@ import io.flowcut.worker.report.RunSummary.Step;
 import io.flowcut.worker.report.RunSummary.Video;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
@@ -76,7 +77,11 @@ final class SummaryBuilder {
                 RunSummary.FORMAT_VERSION,
                 name,
                 result.failedVideos() == 0 ? "done" : "doneWithSkippedVideos",
-                labelledBy,
+                StreamSupport.stream(labelled.spliterator(), false)
+                                .anyMatch(
+                                        video -> video.info().source().prompts().isPresent())
+                        ? PipelineConfig.withPrompts(labelledBy)
+                        : labelledBy,
                 new BuildInfo().versions(),
                 started.truncatedTo(ChronoUnit.SECONDS).toString(),
                 seconds,
@@ -139,6 +144,9 @@ final class SummaryBuilder {
     private String likelyCause(DatasetResult result) {
         if (result.classes().filter(classes -> classes.leftOut() > 0).isPresent()) {
             return "tracks that are none of the classes were left out, which classes.keepUnnamed=true keeps";
+        }
+        if (config.pipeline().prompts().given()) {
+            return "the prompts have few objects, or SAM lost them";
         }
         if (config.pipeline().detector().named()) {
             return "the detector does not know such objects, they are too small for it (try detector.tiles=2), or detector.minScore is too high";

@@ -160,12 +160,11 @@ public class StandardPipeline implements Pipeline {
                             ? "detector: " + name + " on "
                                     + runtime.describe(networks.trained().check(name))
                             : describe(runtime, name, ModelCard.Kind.DETECTOR));
-            run.plan()
-                    .sam(networks.proposer(run).traits())
-                    .ifPresent(sam -> log.info(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
-        } else if (run.outline().byNetwork()) {
-            log.info(describe(runtime, run.outline().model(), ModelCard.Kind.OUTLINE));
         }
+        networks.proposers(run).stream()
+                .flatMap(proposer -> run.plan().sam(proposer.traits()).stream())
+                .distinct()
+                .forEach(sam -> log.info(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
         if (run.prediction().named()) {
             String engine = networks.trained().check(run.prediction().model());
             log.info("prediction: {} on {}", run.prediction().model(), runtime.describe(engine));

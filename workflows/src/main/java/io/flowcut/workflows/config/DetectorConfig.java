@@ -2,9 +2,10 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 
-/** A detector that finds every instance of its classes, in place of motion. Detectors learn from human annotation. */
+/** A detector that finds every instance of its classes, moving or not. Detectors learn from human annotation. */
 @Section("detector")
 public record DetectorConfig(
         @Setting(
@@ -26,9 +27,14 @@ public record DetectorConfig(
                 value = "tiles along each side of a frame that the detector also sees, for small objects; 1 = none",
                 min = 1,
                 max = 8)
-        int tiles)
+        int tiles,
+
+        @Setting(
+                "whether FlowCut's own method adds the moving objects that the detector misses; it always does with outline.model and no class list")
+        @Added
+        boolean withMotion)
         implements Strict {
-    public static final DetectorConfig DEFAULT = new DetectorConfig("", 0, 5, 1);
+    public static final DetectorConfig DEFAULT = new DetectorConfig("", 0, 5, 1, false);
 
     /** Whether a detector finds the objects. */
     public boolean named() {

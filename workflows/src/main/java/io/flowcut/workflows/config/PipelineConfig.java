@@ -4,6 +4,8 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The part of the configuration that decides what a run computes; it travels in every request. */
 public record PipelineConfig(
@@ -19,14 +21,17 @@ public record PipelineConfig(
         @Added FootageConfig footage,
         @Added ClassesConfig classes,
         @Added InstancesConfig instances,
-        @Added DetectorConfig detector)
+        @Added DetectorConfig detector,
+        @Added PromptsConfig prompts)
         implements Strict {
     /** What {@link #labelledBy} says of the labels of a trained model. */
     public static final String MODEL = "model";
 
-    /** What {@link #labelledBy} begins with for the labels of a detector. */
-    public static final String DETECTOR = "detector ";
+    /** What {@link #labelledBy} says before the name of a detector. */
+    private static final String DETECTOR = "detector ";
 
+    private static final String PROMPTS = "prompts";
+    private static final String AND = " and ";
     private static final String OUTLINES = ", outlines by ";
 
     public static final PipelineConfig DEFAULT = new PipelineConfig(
@@ -42,7 +47,8 @@ public record PipelineConfig(
             FootageConfig.DEFAULT,
             ClassesConfig.DEFAULT,
             InstancesConfig.DEFAULT,
-            DetectorConfig.DEFAULT);
+            DetectorConfig.DEFAULT,
+            PromptsConfig.DEFAULT);
 
     public PipelineConfig {
         outline = outline == null ? OutlineConfig.DEFAULT : outline;
@@ -50,6 +56,7 @@ public record PipelineConfig(
         classes = classes == null ? ClassesConfig.DEFAULT : classes;
         instances = instances == null ? InstancesConfig.DEFAULT : instances;
         detector = detector == null ? DetectorConfig.DEFAULT : detector;
+        prompts = prompts == null ? PromptsConfig.DEFAULT : prompts;
         if (detector.named() && (prediction.named() || features.byNetwork())) {
             throw new FlowCutException(
                     ErrorType.CONFIG,
@@ -83,11 +90,21 @@ public record PipelineConfig(
                 footage,
                 classes,
                 instances,
-                detector);
+                detector,
+                prompts);
     }
 
     /** The same with another way to name tracks. */
     public PipelineConfig with(ClassesConfig other) {
+        return with(other, prompts);
+    }
+
+    /** The settings of a video that has these prompts, or none. */
+    public PipelineConfig with(Optional<PromptsConfig.Labels> labels) {
+        return with(classes, prompts.of(labels));
+    }
+
+    private PipelineConfig with(ClassesConfig otherClasses, PromptsConfig otherPrompts) {
         return new PipelineConfig(
                 chunk,
                 flow,
@@ -99,9 +116,10 @@ public record PipelineConfig(
                 dataset,
                 outline,
                 footage,
-                other,
+                otherClasses,
                 instances,
-                detector);
+                detector,
+                otherPrompts);
     }
 
     /** What a run with these settings does. */
@@ -110,16 +128,32 @@ public record PipelineConfig(
     }
 
     /**
-     * How the labels are made, as every output says it: {@link #MODEL}, or what described the tokens; and the network that drew
-     * the outlines, where one did.
+     * How the labels are made, as every output says it: what found the objects, and the network that made their masks, where one is named.
      */
     public String labelledBy() {
-        String found = detector.named() ? DETECTOR + detector.name() : prediction.named() ? MODEL : features.name();
+        String found = plan().proposers().stream()
+                .map(proposer -> switch (proposer) {
+                    case PROMPTS -> PROMPTS;
+                    case DETECTOR -> DETECTOR + detector.name();
+                    case MODEL -> MODEL;
+                    case MOTION, CUTS -> features.name();
+                })
+                .collect(Collectors.joining(AND));
         return outline.byNetwork() ? found + OUTLINES + outline.name() : found;
     }
 
-    /** Whether a method, as {@link #labelledBy} says it, has a detector or SAM, which learn from human annotation. */
+    /** A method, as {@link #labelledBy} says it, of a run in which a manifest may have given single videos their prompts. */
+    public static String withPrompts(String labelledBy) {
+        return labelledBy.startsWith(PROMPTS) ? labelledBy : PROMPTS + AND + labelledBy;
+    }
+
+    /** Whether a method has prompts, or a detector or SAM, which learn from human annotation. */
     public static boolean isSupervised(String labelledBy) {
-        return labelledBy.startsWith(DETECTOR) || labelledBy.contains(OUTLINES);
+        return findsEveryInstance(labelledBy) || labelledBy.contains(OUTLINES);
+    }
+
+    /** Whether a method labels objects that stand still as well. */
+    public static boolean findsEveryInstance(String labelledBy) {
+        return labelledBy.startsWith(DETECTOR) || labelledBy.startsWith(PROMPTS);
     }
 }

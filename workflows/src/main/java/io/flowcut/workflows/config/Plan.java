@@ -1,6 +1,7 @@
 package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.TaskQueues;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,6 +29,8 @@ public record Plan(PipelineConfig config) {
         DETECT,
         /** Finds the shots, and the objects where their proposer needs the whole video. */
         OBJECTS,
+        /** Carries the user's labels into the frames that have none. */
+        PROMPTS,
         /** Makes the final masks, by a CRF and on request by SAM. */
         CRF,
         MATCHING,
@@ -45,7 +48,8 @@ public record Plan(PipelineConfig config) {
         MOTION,
         CUTS(Step.FEATURES, Step.NCUT),
         MODEL(Step.PREDICT),
-        DETECTOR(Step.DETECT);
+        DETECTOR(Step.DETECT),
+        PROMPTS;
 
         private final List<Step> steps;
 
@@ -80,36 +84,79 @@ public record Plan(PipelineConfig config) {
         /** Masks that stay as they are. */
         KEY_FRAME_MASKS,
         /** Boxes, which get their masks from SAM. */
-        KEY_FRAME_BOXES
+        KEY_FRAME_BOXES,
+        /** Boxes and masks that a person vouches for, so that none is left out. */
+        PROMPTS
     }
 
-    public Proposer proposer() {
+    /** Those that find objects, the strongest first. A weaker one adds only what the stronger ones lack. */
+    public List<Proposer> proposers() {
+        PromptsConfig prompts = config.prompts();
+        Proposer own = config.prediction().named()
+                ? Proposer.MODEL
+                : config.features().byNetwork() ? Proposer.CUTS : Proposer.MOTION;
+        List<Proposer> all = new ArrayList<>(prompts.given() ? List.of(Proposer.PROMPTS) : List.of());
         if (config.detector().named()) {
-            return Proposer.DETECTOR;
+            all.add(Proposer.DETECTOR);
+            if (config.detector().withMotion()
+                    || (config.outline().byNetwork() && !config.classes().byText())) {
+                all.add(own);
+            }
+        } else if (!prompts.given() || prompts.addMissing() || own != Proposer.MOTION) {
+            all.add(own);
         }
-        if (config.prediction().named()) {
-            return Proposer.MODEL;
-        }
-        return config.features().byNetwork() ? Proposer.CUTS : Proposer.MOTION;
+        return all;
+    }
+
+    /** The one that takes a step; the strongest for a step that all share. */
+    public Proposer proposer(Step step) {
+        return proposers().stream()
+                .filter(one -> one.steps.contains(step) || (one == Proposer.MOTION && step == Step.OBJECTS))
+                .findFirst()
+                .orElse(proposers().get(0));
+    }
+
+    public boolean has(Proposer proposer) {
+        return proposers().contains(proposer);
+    }
+
+    /** Whether one of FlowCut's own methods finds objects, which gives masks in every frame. */
+    public boolean hasOwnMethod() {
+        return has(Proposer.MOTION) || has(Proposer.CUTS) || has(Proposer.MODEL);
+    }
+
+    private Stream<Step> stepsOfProposers() {
+        return proposers().stream().flatMap(proposer -> proposer.steps.stream());
     }
 
     /** Whether objects are proposed in the step {@link Step#OBJECTS}, when every chunk has its flow. */
     public boolean proposesInWholeVideo() {
-        return proposer().steps.isEmpty();
+        return has(Proposer.MOTION);
     }
 
     public boolean usesObjectness() {
-        return proposer() == Proposer.MOTION && config.features().model().equals(FeaturesConfig.FLOWCUT);
+        return has(Proposer.MOTION) && config.features().model().equals(FeaturesConfig.FLOWCUT);
     }
 
     /** Whether the list of classes chooses among a detector's. Examples and clusters name its tracks like any others. */
     public boolean filtersDetections() {
-        return proposer() == Proposer.DETECTOR && config.classes().byText();
+        return has(Proposer.DETECTOR) && config.classes().byText();
+    }
+
+    /** Whether tracks keep the class that a detector or a person gave them, so that only the others are named. */
+    public boolean keepsClasses() {
+        return config.classes().byText() && (has(Proposer.DETECTOR) || has(Proposer.PROMPTS));
+    }
+
+    private boolean namesTracks() {
+        boolean unnamed = hasOwnMethod()
+                || config.prompts().labels().filter(labels -> !labels.named()).isPresent();
+        return config.classes().enabled() && (unnamed || !keepsClasses());
     }
 
     /** Whether SAM follows objects through windows of frames. Detections get their masks frame by frame. */
     public boolean samTracks() {
-        return config.outline().byNetwork() && proposer() != Proposer.DETECTOR;
+        return config.outline().byNetwork() && hasOwnMethod();
     }
 
     /** The SAM that the masks need, by its name in the model cache. */
@@ -119,7 +166,7 @@ public record Plan(PipelineConfig config) {
         return switch (traits.output()) {
             case GRID_MASKS -> named;
             case KEY_FRAME_MASKS -> Optional.empty();
-            case KEY_FRAME_BOXES -> named.or(() -> Optional.of(SAM_FOR_BOXES));
+            case KEY_FRAME_BOXES, PROMPTS -> named.or(() -> Optional.of(SAM_FOR_BOXES));
         };
     }
 
@@ -133,15 +180,16 @@ public record Plan(PipelineConfig config) {
         return Stream.of(Step.values())
                 .filter(step -> switch (step) {
                     case PROBE, FLOW, TOKENS, OBJECTS, CRF, MATCHING -> true;
-                    case EMBEDDINGS, CLASSES -> config.classes().enabled() && !filtersDetections();
-                    default -> proposer().steps.contains(step);
+                    case PROMPTS -> has(Proposer.PROMPTS);
+                    case EMBEDDINGS, CLASSES -> namesTracks();
+                    default -> stepsOfProposers().anyMatch(step::equals);
                 })
                 .toList();
     }
 
     /** The activities of a chunk that hand their results to each other on one host. */
     public List<Step> onHost() {
-        return Stream.concat(Stream.of(Step.FLOW), proposer().steps.stream()).toList();
+        return Stream.concat(Stream.of(Step.FLOW), stepsOfProposers()).toList();
     }
 
     /** All activities of a chunk. */
@@ -156,15 +204,15 @@ public record Plan(PipelineConfig config) {
     public String queue(Step step) {
         boolean gpu = switch (step) {
             case PROBE, OBJECTS, MATCHING, CLASSES -> false;
-            case FLOW, TOKENS -> config.flow().byNetwork() || proposer() == Proposer.CUTS;
-            case FEATURES, NCUT, PREDICT, DETECT -> true;
-            case CRF -> config.outline().byNetwork() || proposer() == Proposer.DETECTOR;
+            case FLOW, TOKENS -> config.flow().byNetwork() || has(Proposer.CUTS);
+            case FEATURES, NCUT, PREDICT, DETECT, PROMPTS -> true;
+            case CRF -> config.outline().byNetwork() || has(Proposer.DETECTOR) || has(Proposer.PROMPTS);
             case EMBEDDINGS -> config.classes().byText();
         };
         return gpu ? TaskQueues.GPU : TaskQueues.CPU;
     }
 
-    /** The sections of the settings that a step reads, as it gets them. */
+    /** The sections of the settings that a step reads, as it gets them for a proposer. */
     public List<Record> settings(Step step, Traits traits) {
         return switch (step) {
             case PROBE -> List.of(footage(config.footage()));
@@ -176,25 +224,34 @@ public record Plan(PipelineConfig config) {
             case DETECT ->
                 filtersDetections() ? List.of(config.detector(), config.classes()) : List.of(config.detector());
             case OBJECTS -> proposesInWholeVideo() ? List.of(config.features(), config.instances()) : List.of();
+            case PROMPTS -> List.of(config.prompts());
             case CRF ->
                 traits.keyFrames()
                         ? sam(traits).<Record>map(OutlineConfig::new).stream().toList()
                         : List.of(crf(traits), config.outline());
-            case MATCHING -> List.of(config.matching());
+            case MATCHING -> List.of(matching(traits));
             case CLASSES -> List.of(config.classes());
         };
     }
 
     /** Slow motion is not looked for if the user has chosen the stride, or if the proposer needs no motion. */
     public FootageConfig footage(FootageConfig ofVideo) {
-        return config.flow().stride() > 1 || proposer() == Proposer.MODEL || proposer() == Proposer.DETECTOR
+        return config.flow().stride() > 1 || !(has(Proposer.MOTION) || has(Proposer.CUTS))
                 ? ofVideo.withoutAutoStride()
                 : ofVideo;
     }
 
+    /** Every prompt belongs to a track, however short that is, and prompts say themselves where an object is hidden. */
+    public MatchingConfig matching(Traits traits) {
+        MatchingConfig matching = config.matching();
+        return traits.output() == Output.PROMPTS
+                ? new MatchingConfig(1, matching.minIou(), matching.relinkGap(), 1, 0, 0)
+                : matching;
+    }
+
     public FlowConfig flow(Traits traits) {
         FlowConfig flow = config.flow();
-        return traits.coarseFlow() && !flow.byNetwork()
+        return traits.coarseFlow() && proposers().size() == 1 && !flow.byNetwork()
                 ? new FlowConfig(flow.model(), flow.stride(), Math.min(flow.maxSide(), COARSE_FLOW_SIDE))
                 : flow;
     }

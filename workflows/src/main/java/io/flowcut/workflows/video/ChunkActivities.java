@@ -42,4 +42,12 @@ public interface ChunkActivities {
     /** The objects that a detector finds in the key frames. */
     @ActivityMethod
     StepStats detectObjects(ChunkRequest chunk);
+
+    /**
+     * Carries the prompts of a video into its other key frames.
+     *
+     * @param video all frames, repeats too
+     */
+    @ActivityMethod
+    StepStats followPrompts(ChunkRequest video);
 }

@@ -71,6 +71,17 @@ final class HostRun {
                 step -> stats.accept(step.as(Step.CRF.label())));
     }
 
+    /** The whole video on one host. Another one goes on with the part that was not stored. */
+    void followPrompts(ChunkRequest video) {
+        run(
+                video,
+                (queues, done) -> done.accept(stubs.anyHost(queues.apply(Step.PROMPTS))
+                        .to("Follow the prompts")
+                        .followPrompts(video)),
+                HostRun::isHostLost,
+                step -> stats.accept(step.as(Step.PROMPTS.label())));
+    }
+
     /** @param again whether another host may do better, also for what was lost from a scratch folder */
     private void run(
             ChunkRequest chunk,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
 import io.temporal.activity.ActivityMethod;
 import java.util.List;
@@ -70,6 +71,10 @@ public interface VideoActivities {
             this(chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, Optional.empty());
         }
 
+        public MatchingResult with(StepStats other) {
+            return new MatchingResult(chunks, tracks, segments, maskCount, trackCount, segmentCount, other, naming);
+        }
+
         public MatchingResult with(Naming named) {
             return new MatchingResult(
                     chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, Optional.of(named));
@@ -87,9 +92,11 @@ public interface VideoActivities {
      * What was found in a whole video.
      *
      * @param shots the first frame of each shot, ascending
+     * @param promptsToFollow whether the step of the prompts has to run; it needs a GPU, and this one does not
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record ObjectsFound(List<Integer> shots, StepStats stats) {
+    record ObjectsFound(
+            List<Integer> shots, StepStats stats, @Added boolean promptsToFollow) {
         public ObjectsFound {
             shots = List.copyOf(shots);
         }

@@ -36,9 +36,10 @@ public record VideoCheckpoint(
     }
 
     /** The state when objects were found, and no mask is refined. */
-    VideoCheckpoint with(ObjectsFound found) {
+    VideoCheckpoint with(ObjectsFound found, List<StepStats> further) {
         List<StepStats> all = new ArrayList<>(stats);
         all.add(found.stats());
+        all.addAll(further);
         return new VideoCheckpoint(info, 0, all, startedMillis, found.shots());
     }
 }

@@ -75,7 +75,8 @@ public record VideoInfo(
 
     /** The same video at the place where it lies now. */
     public VideoInfo at(String uri) {
-        VideoSource moved = new VideoSource(source.videoId(), uri, source.frameList(), source.choice());
+        VideoSource moved =
+                new VideoSource(source.videoId(), uri, source.frameList(), source.choice(), source.prompts());
         return new VideoInfo(moved, digest, frames, width, height, index, warnings, distinct, detected);
     }
 

@@ -35,6 +35,11 @@ public record VideoRequest(
         this(video, config, Optional.empty(), false, resumeFrom, 0, Optional.empty(), Optional.empty());
     }
 
+    /** The settings of the job as they hold for this video, which may have prompts. */
+    PipelineConfig ofVideo() {
+        return config.with(video.prompts());
+    }
+
     /** The same request, to go on from a checkpoint. */
     public VideoRequest resumingFrom(VideoCheckpoint checkpoint) {
         return new VideoRequest(

@@ -3,6 +3,8 @@ package io.flowcut.workflows.video;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.PromptsConfig;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 import java.util.Collections;
 import java.util.Map;
@@ -21,17 +23,19 @@ public record VideoSource(
         String videoId,
         String uri,
         Optional<ArtifactRef> frameList,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Choice> choice)
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Choice> choice,
+        @Added Optional<PromptsConfig.Labels> prompts)
         implements Strict {
 
     public VideoSource {
         // Earlier releases wrote none.
         choice = choice == null ? Optional.empty() : choice.filter(one -> !one.equals(Choice.DEFAULT));
+        prompts = prompts == null ? Optional.empty() : prompts;
     }
 
     /** A video with the default settings. */
     public VideoSource(String videoId, String uri, Optional<ArtifactRef> frameList) {
-        this(videoId, uri, frameList, Optional.empty());
+        this(videoId, uri, frameList, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -58,6 +62,11 @@ public record VideoSource(
                 videoId,
                 uri,
                 frameList,
-                Optional.of(new Choice(settings, choice.orElse(Choice.DEFAULT).masks())));
+                Optional.of(new Choice(settings, choice.orElse(Choice.DEFAULT).masks())),
+                prompts);
+    }
+
+    public VideoSource with(PromptsConfig.Labels labels) {
+        return new VideoSource(videoId, uri, frameList, choice, Optional.of(labels));
     }
 }

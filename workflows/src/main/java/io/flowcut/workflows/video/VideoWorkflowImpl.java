@@ -16,6 +16,7 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.video.ClassActivities.NamingRequest;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
+import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
 import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.TemporalFailure;
 import io.temporal.workflow.CancellationScope;
@@ -53,7 +54,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                 + Markdown.longCode(request.video().uri());
         try {
             VideoResult result = untilReplaced(request);
-            report(VideoEnd.labelled(result, GpuUse.of(result.stats(), request.config()))
+            report(VideoEnd.labelled(result, GpuUse.of(result.stats(), request.ofVideo()))
                     .of(request.job()));
             return result;
         } catch (TemporalFailure e) {
@@ -126,7 +127,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
     }
 
     private VideoResult label(VideoRequest request) {
-        PipelineConfig config = request.config();
+        PipelineConfig config = request.ofVideo();
         VideoStubs stubs = new VideoStubs(config.chunk());
         VideoCheckpoint state =
                 request.resumeFrom().isPresent() ? request.resumeFrom().get() : probe(request, stubs);
@@ -142,9 +143,14 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             });
             status.stage("objects");
             status.awaitRunning();
-            state = state.with(stubs.video()
+            ObjectsFound found = stubs.video()
                     .to(config.plan().proposesInWholeVideo() ? "Find the shots and their instances" : "Find the shots")
-                    .findObjects(all));
+                    .findObjects(all);
+            List<StepStats> followed = new ArrayList<>();
+            if (found.promptsToFollow()) {
+                new HostRun(stubs, status, followed::add).followPrompts(all);
+            }
+            state = state.with(found, followed);
         }
         status.stage("masks");
         state = refine(request, state, stubs);
@@ -184,7 +190,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
     }
 
     private VideoCheckpoint refine(VideoRequest request, VideoCheckpoint from, VideoStubs stubs) {
-        PipelineConfig config = request.config();
+        PipelineConfig config = request.ofVideo();
         OutlineConfig outline = config.outline();
         if (config.plan().queue(Step.CRF).equals(TaskQueues.GPU)
                 && Workflow.getVersion("stretches", Workflow.DEFAULT_VERSION, 1) == 1) {
@@ -215,7 +221,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         VideoCheckpoint distinct = withoutRepeats(from);
         frames = distinct.info().frames();
         ChunkPass pass = new ChunkPass(
-                distinct, request.config(), cut.apply(distinct.info().frames()), steps, stubs.video(), status);
+                distinct, request.ofVideo(), cut.apply(distinct.info().frames()), steps, stubs.video(), status);
         ChunkProgress done = pass.progress();
         progress = done;
         status.show();
@@ -245,7 +251,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         status.stage("probe");
         status.awaitRunning();
         VideoSource given = request.video();
-        FootageConfig footage = request.config().plan().footage(given.settings());
+        FootageConfig footage = request.ofVideo().plan().footage(given.settings());
         VideoSource video = footage.equals(given.settings()) ? given : given.with(footage);
         return VideoCheckpoint.start(
                 stubs.video().to("Decode and check the video").probe(video), status.startedMillis());

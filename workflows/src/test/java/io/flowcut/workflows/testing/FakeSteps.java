@@ -234,7 +234,15 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
 
     @Override
     public ObjectsFound findObjects(ChunkRequest video) {
-        return new ObjectsFound(List.of(0), chunkStep("objects", video));
+        return new ObjectsFound(
+                List.of(0),
+                chunkStep("objects", video),
+                video.config().prompts().given());
+    }
+
+    @Override
+    public StepStats followPrompts(ChunkRequest video) {
+        return chunkStep("prompts", video);
     }
 
     @Override

@@ -136,7 +136,8 @@ public final class LabellingWorkers {
                 d.footage(),
                 d.classes(),
                 d.instances(),
-                d.detector());
+                d.detector(),
+                d.prompts());
     }
 
     /** The same, with a network that describes tokens. */
@@ -155,7 +156,8 @@ public final class LabellingWorkers {
                 c.footage(),
                 c.classes(),
                 c.instances(),
-                c.detector());
+                c.detector(),
+                c.prompts());
     }
 
     /** The same, with a trained model. */
@@ -174,7 +176,8 @@ public final class LabellingWorkers {
                 c.footage(),
                 c.classes(),
                 c.instances(),
-                c.detector());
+                c.detector(),
+                c.prompts());
     }
 
     public static DatasetRequest request(int videos, DatasetConfig dataset) {

@@ -9,6 +9,7 @@ import static io.flowcut.workflows.testing.LabellingWorkers.withNetwork;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
@@ -19,6 +20,7 @@ import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.ErrorType;
@@ -231,7 +233,8 @@ class VideoWorkflowTest {
                 d.footage(),
                 d.classes(),
                 d.instances(),
-                d.detector());
+                d.detector(),
+                d.prompts());
         VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);
 
         workflow.labelVideo(new VideoRequest(FakeSteps.video("v"), config, Optional.empty()));
@@ -656,7 +659,8 @@ class VideoWorkflowTest {
                 c.footage(),
                 c.classes(),
                 c.instances(),
-                c.detector());
+                c.detector(),
+                c.prompts());
         VideoResult result = LabellingWorkers.start(environment, steps)
                 .video(ID)
                 .labelVideo(new VideoRequest(video("v"), outlined, Optional.empty()));
@@ -666,5 +670,27 @@ class VideoWorkflowTest {
                 .filteredOn(call -> call.step().equals("crf"))
                 .allMatch(call -> call.taskQueue().equals(TaskQueues.GPU));
         assertThat(result.stats()).contains(new StepStats("crf", 150, 0, 1.0));
+    }
+
+    @Test
+    void promptsAreFollowedOnTheGpuQueueAndOnAnotherHostWhenOneStops(TestWorkflowEnvironment environment) {
+        steps.frames("v", 20).behave(call -> {
+            if (call.step().equals("prompts") && steps.calls("prompts").size() == 1) {
+                throw ApplicationFailure.newFailure("stops", RetryPolicy.WORKER_STOPPING);
+            }
+        });
+        VideoSource prompted = video("v")
+                .with(new PromptsConfig.Labels(
+                        "v.txt", new ArtifactRef("file:/v", "application/json", "0".repeat(64), 1), true));
+
+        VideoResult result = LabellingWorkers.start(environment, steps)
+                .video(ID)
+                .labelVideo(new VideoRequest(prompted, config(16, 1, DatasetConfig.DEFAULT), Optional.empty()));
+
+        assertThat(steps.calls())
+                .filteredOn(call -> call.taskQueue().equals(TaskQueues.GPU))
+                .extracting(call -> call.step())
+                .containsExactly("prompts", "prompts", "crf", "crf");
+        assertThat(result.stats()).extracting(StepStats::step).contains("prompts");
     }
 }

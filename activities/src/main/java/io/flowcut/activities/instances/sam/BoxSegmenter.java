@@ -18,8 +18,6 @@ import java.util.List;
 
 /** Lets SAM 2.1 give boxes their masks. All boxes of an image share one pass of its encoder. Thread-safe. */
 public final class BoxSegmenter implements AutoCloseable {
-    /** Share of a box by which its mask may reach beyond it. */
-    private static final double MARGIN = 0.05;
 
     private final Model<Sam> model;
     private final ImageTensor tensors;
@@ -34,8 +32,12 @@ public final class BoxSegmenter implements AutoCloseable {
         return model;
     }
 
-    /** The mask of each box on the grid of the image; it may be empty. */
-    public List<Rle> process(RgbImage image, List<Box> boxes) {
+    /**
+     * The mask of each box on the grid of the image; it may be empty.
+     *
+     * @param margin share of a box by which its mask may reach beyond it
+     */
+    public List<Rle> process(RgbImage image, List<Box> boxes, double margin) {
         int side = model.run("loading", Sam::sceneSide);
         Tensor stretched = tensors.of(List.of(image), side, side);
         ImageEmbedding seen = model.run("an image", sam -> sam.see(stretched));
@@ -47,13 +49,13 @@ public final class BoxSegmenter implements AutoCloseable {
                     Prompt.box(box.left() * across, box.top() * down, box.right() * across, box.bottom() * down);
             float[] logits =
                     model.run("an image", sam -> sam.segment(seen, prompt)).logits();
-            masks.add(mask(logits, side / 4, box, image));
+            masks.add(mask(logits, side / 4, box.grown(margin), image));
         }
         return masks;
     }
 
-    private static Rle mask(float[] logits, int side, Box prompted, RgbImage image) {
-        Box box = prompted.grown(MARGIN).within(new Box(0, 0, image.width(), image.height()));
+    private static Rle mask(float[] logits, int side, Box reach, RgbImage image) {
+        Box box = reach.within(new Box(0, 0, image.width(), image.height()));
         BinaryMask inside = BinaryMask.empty(box.width(), box.height());
         BilinearSampler sampler = new BilinearSampler(side, side);
         for (int y = box.top(), i = 0; y < box.bottom(); y++) {

@@ -9,7 +9,10 @@ import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -21,6 +24,7 @@ import java.util.stream.IntStream;
 public final class InputResolver {
     private final Storage storage;
     private final FootageConfig footage;
+    private final Map<String, String> prompts = new HashMap<>();
 
     /** @param storage where inputs in S3 are looked for; takes the frame lists of manifests */
     public InputResolver(Storage storage) {
@@ -61,13 +65,23 @@ public final class InputResolver {
         }
         List<VideoSource> videos = VideoIds.assign(found, known);
         videos.forEach(video -> known.put(video.videoId(), video.uri()));
+        for (int i = 0; i < videos.size(); i++) {
+            String id = videos.get(i).videoId();
+            found.get(i).prompts().ifPresent(path -> prompts.put(id, path));
+        }
         return IntStream.range(0, videos.size())
                 .mapToObj(i -> new VideoSource(
                         videos.get(i).videoId(),
                         videos.get(i).uri(),
                         videos.get(i).frameList(),
-                        found.get(i).choice().or(choices::usual)))
+                        found.get(i).choice().or(choices::usual),
+                        Optional.empty()))
                 .toList();
+    }
+
+    /** The labels that manifests name for the videos found so far, by their ids. */
+    public Map<String, String> prompts() {
+        return prompts;
     }
 
     private void resolveOne(String input, ManifestReader manifests, Consumer<Found> sink) {

@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads a list of videos, one a line: a path or URI, or JSON, {@code {"video_id": "a", "uri": "a/frames", "frames":
- * ["0.jpg"], "footage": {"start": "1:30"}}}, the last two members optional. Empty lines and plain ones that start with # say nothing. What is relative counts
+ * ["0.jpg"], "footage": {"start": "1:30"}, "prompts": "a.txt"}}, the last three members optional. Empty lines and plain ones that start with # say nothing. What is relative counts
  * from the list's folder and must stay in it. Whether the videos exist is for the probe to find out, so that one missing
  * video does not stop the others. A list from a spreadsheet is a {@link VideoTable}.
  */
@@ -121,7 +121,8 @@ final class ManifestReader {
                     video.depth(),
                     row.id().isPresent(),
                     Optional.empty(),
-                    row.footage().isEmpty() ? Optional.empty() : choice(row.where(), table, row.footage())));
+                    row.footage().isEmpty() ? Optional.empty() : choice(row.where(), table, row.footage()),
+                    row.prompts().map(path -> uri(row.where(), table, path))));
         }
         return !entries.isEmpty();
     }
@@ -166,7 +167,16 @@ final class ManifestReader {
         String uri = uri(where, manifest, text(where, node, "uri"));
         Optional<VideoSource.Choice> choice =
                 node.hasNonNull("footage") ? choice(where, manifest, node.get("footage")) : Optional.empty();
-        return new Found(id, uri, 1, true, frames(where, node, Location.of(uri)), choice);
+        return new Found(
+                id,
+                uri,
+                1,
+                true,
+                frames(where, node, Location.of(uri)),
+                choice,
+                node.hasNonNull("prompts")
+                        ? Optional.of(uri(where, manifest, text(where, node, "prompts")))
+                        : Optional.empty());
     }
 
     private Optional<VideoSource.Choice> choice(String where, Location manifest, JsonNode footage) {

@@ -42,6 +42,7 @@ public final class VideoIds {
      * @param depth how many names at the end of its URI lie below the input that it was found in; 1 for an input itself
      * @param chosen whether the name is an id that the user chose
      * @param choice empty where it has no settings of its own
+     * @param prompts the URI of labels of its own
      */
     record Found(
             String name,
@@ -49,7 +50,8 @@ public final class VideoIds {
             int depth,
             boolean chosen,
             Optional<ArtifactRef> frameList,
-            Optional<VideoSource.Choice> choice) {
+            Optional<VideoSource.Choice> choice,
+            Optional<String> prompts) {
         /** @param input the folder that it was found in or below, or the video itself */
         static Found at(Location video, String name, Location input) {
             List<String> names = video.names();
@@ -61,6 +63,7 @@ public final class VideoIds {
                     video.uri(),
                     below ? names.size() - above.size() : 1,
                     false,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
         }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A list of videos from a spreadsheet. The column of the videos is known by its heading or by its cells. Other columns count if their
- * heading is {@code video_id} or a setting of {@code footage}.
+ * heading is {@code video_id}, {@code prompts} or a setting of {@code footage}.
  */
 final class VideoTable {
     private static final Logger LOG = LoggerFactory.getLogger(VideoTable.class);
@@ -40,6 +40,7 @@ final class VideoTable {
             "folder");
 
     private static final String ID = "videoid";
+    private static final String PROMPTS = "prompts";
 
     /** The setting that a heading stands for. */
     private static final Map<String, String> SETTINGS = settings();
@@ -57,7 +58,7 @@ final class VideoTable {
      * @param where names it in messages
      * @param footage the settings that it gives, as text
      */
-    record Entry(String where, String uri, Optional<String> id, ObjectNode footage) {}
+    record Entry(String where, String uri, Optional<String> id, ObjectNode footage, Optional<String> prompts) {}
 
     /**
      * @param file names it in messages
@@ -139,6 +140,7 @@ final class VideoTable {
             String heading = at < headings.size() ? headings.get(at) : "";
             if (at != videos
                     && !heading.equals(ID)
+                    && !heading.equals(PROMPTS)
                     && !SETTINGS.containsKey(heading)
                     && rows.stream().anyMatch(row -> !row.cell(at).isEmpty())) {
                 unused.add(heading.isEmpty() ? "column " + (at + 1) : header.cell(at));
@@ -146,7 +148,7 @@ final class VideoTable {
         }
         if (!unused.isEmpty()) {
             LOG.warn(
-                    "{}: not used: {}; columns count under the headings video_id, start, end, fps, region and ignore",
+                    "{}: not used: {}; columns count under the headings video_id, start, end, fps, region, ignore and prompts",
                     file,
                     String.join(", ", unused));
         }
@@ -162,7 +164,12 @@ final class VideoTable {
             } else if (!row.cells().equals(header.cells())) {
                 Optional<String> id =
                         Optional.of(row.cell(headings.indexOf(ID))).filter(cell -> !cell.isEmpty());
-                entries.add(new Entry(where, row.cell(videos), id, footage(row)));
+                entries.add(new Entry(
+                        where,
+                        row.cell(videos),
+                        id,
+                        footage(row),
+                        Optional.of(row.cell(headings.indexOf(PROMPTS))).filter(cell -> !cell.isEmpty())));
             }
         }
         return entries;

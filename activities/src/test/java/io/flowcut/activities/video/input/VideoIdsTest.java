@@ -98,7 +98,7 @@ class VideoIdsTest {
     @Test
     void anIdThatTheUserChoseWinsAndAVideoNamedTwiceHasTwo() {
         List<Found> videos = new ArrayList<>(found("/v", "a.mp4", "b.mp4", "b.mp4"));
-        videos.add(new Found("a", "file:///other.mp4", 1, true, Optional.empty(), Optional.empty()));
+        videos.add(new Found("a", "file:///other.mp4", 1, true, Optional.empty(), Optional.empty(), Optional.empty()));
         assertThat(VideoIds.assign(videos, new KnownVideos()))
                 .extracting(VideoSource::videoId)
                 .containsExactly("v_a", "b", "b-2", "a");

@@ -1,0 +1,57 @@
+package io.flowcut.worker.config;
+
+import io.flowcut.activities.classes.ClassFile;
+import io.flowcut.activities.detection.DetectorClasses;
+import io.flowcut.activities.detection.DetectorModel;
+import io.flowcut.activities.label.Networks;
+import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.prediction.TrainedModels;
+import io.flowcut.activities.storage.AnyFiles;
+import io.flowcut.workflows.config.ClassesConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.List;
+import java.util.Optional;
+
+/** Lets FlowCut's own method look for the classes that a detector does not know, where SigLIP or examples can name them. */
+public final class UnknownClasses {
+    /** The setting that does so. */
+    public static final String SETTING = "detector.withMotion";
+
+    private UnknownClasses() {}
+
+    /** Why the setting is needed; empty if it is not, or if this machine lacks a model to tell. The steps then say what is missing. */
+    public static Optional<String> find(FlowCutConfig given, PipelineConfig config) {
+        ClassesConfig classes = config.classes();
+        if (!config.detector().named()
+                || config.plan().hasOwnMethod()
+                || classes.names().isEmpty()) {
+            return Optional.empty();
+        }
+        try (ModelRuntime runtime = new ModelRuntime(given.models().open(), "cpu", 0);
+                AnyFiles files = new AnyFiles(given.storage().options(""))) {
+            TrainedModels trained =
+                    Networks.of(runtime, Architectures.TRAINABLE, files).trained();
+            List<String> known = DetectorModel.find(config.detector().model(), runtime, trained)
+                    .card()
+                    .names();
+            Optional<String> unknown = DetectorClasses.unknown(
+                    ClassFile.of(files, classes.names()),
+                    known,
+                    config.detector().name());
+            if (unknown.isPresent() && classes.byText()) {
+                Architectures.open(runtime, classes.model(), ModelCard.Kind.CLASSES, AutoCloseable.class)
+                        .close();
+            }
+            return unknown.map(cause -> cause + ". It is looked for among the objects that move");
+        } catch (FlowCutException e) {
+            if (e.type() != ErrorType.MISSING_MODEL) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.flowcut.workflows.config;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.Settings.Section;
+import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Strict;
+import java.util.Optional;
+
+/**
+ * Labels that people have, which become mask tracks.
+ *
+ * @param labels those of one video, in the settings of its workflow
+ */
+@Section("prompts")
+public record PromptsConfig(
+        @Setting(
+                "a file or folder of labels: MOTChallenge text, YOLO, COCO or YouTube-VIS JSON, CVAT XML or PNG masks; empty = none")
+        String path,
+
+        @Setting(
+                value =
+                        "the number that the labels give the first frame of a video; auto = what they or their format say",
+                pattern = "auto|0|1")
+        String firstFrame,
+
+        @Setting(
+                value =
+                        "WIDTHxHEIGHT of the resized or stretched copy that the labels were drawn on; empty = what they say, or the size of the video",
+                pattern = "|[1-9][0-9]{0,4}x[1-9][0-9]{0,4}")
+        String size,
+
+        @Setting("whether objects that the labels leave out are found and added")
+        boolean addMissing,
+
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Labels> labels)
+        implements Strict {
+    public static final PromptsConfig DEFAULT = new PromptsConfig("", "auto", "", false, Optional.empty());
+
+    public PromptsConfig {
+        labels = labels == null ? Optional.empty() : labels;
+    }
+
+    /**
+     * The labels of one video, as they were read when its job was submitted.
+     *
+     * @param file names them in messages
+     * @param named whether they have classes
+     */
+    public record Labels(String file, ArtifactRef stored, boolean named) implements Strict {}
+
+    public boolean given() {
+        return !path.isEmpty() || labels.isPresent();
+    }
+
+    /** For a video with these labels; one without any is labelled as if there were no prompts. */
+    public PromptsConfig of(Optional<Labels> own) {
+        return own.isEmpty() ? DEFAULT : new PromptsConfig("", firstFrame, size, addMissing, own);
+    }
+}
