@@ -190,7 +190,7 @@ final class DatasetCard {
     }
 
     private static String limit(String method) {
-        if (method.startsWith("prompts")) {
+        if (method.startsWith(PipelineConfig.PROMPTS)) {
             return "they show the objects that were given as prompts, and others may be missing";
         }
         return method.startsWith(PipelineConfig.DETECTOR)

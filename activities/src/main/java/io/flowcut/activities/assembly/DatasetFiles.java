@@ -4,6 +4,7 @@ import io.flowcut.activities.dataset.benchmark.FrameFiles;
 import io.flowcut.activities.dataset.labels.Label;
 import io.flowcut.activities.dataset.labels.LabelFormats;
 import io.flowcut.activities.dataset.labels.LabelReader;
+import io.flowcut.activities.dataset.labels.LocalLabels;
 import io.flowcut.activities.dataset.labels.YoloLabels;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
@@ -44,21 +45,14 @@ final class DatasetFiles {
 
     private final FileSystem files;
     private final Location root;
-    private final Path local;
+    private final LocalLabels local;
     private final Map<Location, Map<String, Location>> folders = new HashMap<>();
 
     /** @param copies takes the label files that lie in S3 */
     DatasetFiles(FileSystem files, Location labels, Path copies) {
         this.files = files;
-        root = labels.name().matches("(?is).*\\.ya?ml") ? labels.parent() : labels;
-        local = root.path().orElseGet(() -> copies.resolve(root.name()));
-        if (root.path().isEmpty()) {
-            labelFiles(files, root)
-                    .forEach(file -> (file.equals(root)
-                                    ? Optional.of(Location.of(local))
-                                    : Location.of(local).below(file.in(root)))
-                            .ifPresent(copy -> files.copy(file, copy)));
-        }
+        local = new LocalLabels(files, labels, copies, LABELS);
+        root = local.root();
     }
 
     /** Whether a place may hold such a dataset, and is no output of FlowCut's. */
@@ -96,7 +90,7 @@ final class DatasetFiles {
 
     /** COCO keeps captions and keypoints beside its instances. */
     List<LabelReader> readers() {
-        List<LabelReader> all = LabelFormats.open(local, List.of());
+        List<LabelReader> all = LabelFormats.open(local.path(), List.of());
         List<LabelReader> instances = all.stream()
                 .filter(reader -> reader.json()
                         .filter(file -> Location.of(file).name().contains("instances"))
@@ -107,30 +101,17 @@ final class DatasetFiles {
 
     /** A failure that names the user's files in place of their copies. */
     FlowCutException ofOriginals(FlowCutException failure) {
-        return root.path().isPresent()
-                ? failure
-                : new FlowCutException(
-                        failure.type(),
-                        String.valueOf(failure.getMessage()).replace(local.toString(), root.toString()),
-                        failure);
-    }
-
-    private Location original(Path file) {
-        return root.path().isPresent()
-                ? Location.of(file)
-                : file.equals(local)
-                        ? root
-                        : root.resolve(local.relativize(file).toString());
+        return local.ofOriginals(failure);
     }
 
     /** The file of an image that a reader has named; empty where there is none. */
     Optional<Location> image(LabelReader reader, Label.Image image) {
         if (reader instanceof YoloLabels yolo) {
             return Optional.ofNullable(yolo.files().get(image.name()))
-                    .map(this::original)
+                    .map(local::original)
                     .flatMap(this::ofYolo);
         }
-        Location json = original(reader.json().orElseThrow());
+        Location json = local.original(reader.json().orElseThrow());
         String split = Location.stem(json.name()).replaceFirst(".*_", "");
         // Some tools write the path that the image had on their machine.
         return Stream.of(image.name(), image.name().replaceFirst("(?s).*/", ""))

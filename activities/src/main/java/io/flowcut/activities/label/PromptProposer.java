@@ -9,6 +9,7 @@ import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.StepKey;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
@@ -30,7 +31,7 @@ record PromptProposer(Plan plan, ModelRuntime runtime) implements Proposer {
 
     @Override
     public String name() {
-        return "prompts";
+        return PipelineConfig.PROMPTS;
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 final class MaskBlend {
     /** What the flow counts beside the boxes. */
-    private static final double WARPED = Double.parseDouble(System.getProperty("warped", "0.5"));
+    private static final double WARPED = Double.parseDouble(System.getProperty("warped", "0.7"));
 
     /** Share of the box by which the flow may carry a part beyond it. */
     private static final double MARGIN = 0.15;

@@ -4,10 +4,10 @@ import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.dataset.labels.Label;
 import io.flowcut.activities.dataset.labels.LabelFormats;
 import io.flowcut.activities.dataset.labels.LabelReader;
+import io.flowcut.activities.dataset.labels.LocalLabels;
 import io.flowcut.activities.dataset.labels.Shape;
 import io.flowcut.activities.detection.DetectorClasses;
 import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.Location;
@@ -43,8 +43,7 @@ import org.slf4j.LoggerFactory;
 /** Reads the prompts of a job before it begins, and gives each video its own in the store. Workers need not reach the files. */
 public final class PromptReader {
     private static final Logger LOG = LoggerFactory.getLogger(PromptReader.class);
-    private static final Pattern NOT_LABELS =
-            Pattern.compile("(?i).*\\.(jpe?g|bmp|webp|tiff?|mp4|mov|avi|mkv|webm|cache)");
+    private static final Pattern LABELS = Pattern.compile("(?is).*\\.(json|txt|[ct]sv|ya?ml|names|ini|xml|zip|png)");
     private static final int LISTED = 5;
 
     private final Storage storage;
@@ -91,45 +90,17 @@ public final class PromptReader {
             try (WorkFolder work = new WorkFolder();
                     SpillFile spill = new SpillFile(storage.artifacts().spills())) {
                 Location place = Location.of(path);
-                Path local = place.path().orElseGet(() -> download(place, work.path()));
+                LocalLabels local = new LocalLabels(storage.files(), place, work.path(), LABELS);
                 try {
-                    read(place, local, some, spill).forEach(video -> prompted.put(video.videoId(), video));
+                    read(place, local.path(), some, spill).forEach(video -> prompted.put(video.videoId(), video));
                 } catch (FlowCutException e) {
-                    throw new FlowCutException(
-                            e.type(), String.valueOf(e.getMessage()).replace(local.toString(), place.toString()), e);
+                    throw local.ofOriginals(e);
                 }
             }
         });
         return videos.stream()
                 .map(video -> prompted.getOrDefault(video.videoId(), video))
                 .toList();
-    }
-
-    /** The copy keeps the names of two folders above it, which may be that of its video. */
-    private Path download(Location place, Path work) {
-        FileSystem files = storage.files();
-        FileSystem.Entry entry = files.stat(place)
-                .orElseThrow(() -> FlowCutException.badInput(place.toString(), "no such file or folder"));
-        boolean whole = entry.folder() || place.name().matches("(?i).*\\.ya?ml");
-        Location root = whole && !entry.folder() ? place.parent() : place;
-        List<String> names = root.names();
-        Location copy =
-                below(Location.of(work), String.join("/", names.subList(Math.max(0, names.size() - 3), names.size())));
-        if (whole) {
-            files.walk(root, file -> {
-                if (!NOT_LABELS.matcher(file.location().name()).matches()) {
-                    files.copy(file.location(), below(copy, file.location().in(root)));
-                }
-            });
-        } else {
-            files.copy(root, copy);
-        }
-        return copy.path().orElseThrow();
-    }
-
-    private static Location below(Location folder, String name) {
-        return folder.below(name)
-                .orElseThrow(() -> FlowCutException.badInput(name, "this key leads out of its folder"));
     }
 
     private List<VideoSource> read(Location place, Path local, List<VideoSource> videos, SpillFile spill) {

@@ -127,7 +127,7 @@ final class ExportCommand extends BaseCommand {
         export.notes().forEach(this::note);
         if (!complete
                 && (format == ExportFormat.yolo || format == ExportFormat.yolo_boxes)
-                && run.filter(one -> !one.labelledBy().startsWith(PipelineConfig.DETECTOR))
+                && run.filter(one -> !PipelineConfig.findsEveryInstance(one.labelledBy()))
                         .isPresent()) {
             note(ClassOptions.NOT_EVERY_INSTANCE);
         }

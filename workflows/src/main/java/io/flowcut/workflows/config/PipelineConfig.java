@@ -28,9 +28,11 @@ public record PipelineConfig(
     public static final String MODEL = "model";
 
     /** What {@link #labelledBy} says before the name of a detector. */
-    private static final String DETECTOR = "detector ";
+    public static final String DETECTOR = "detector ";
 
-    private static final String PROMPTS = "prompts";
+    /** What {@link #labelledBy} begins with for tracks from the labels of a user. */
+    public static final String PROMPTS = "prompts";
+
     private static final String AND = " and ";
     private static final String OUTLINES = ", outlines by ";
 

@@ -48,7 +48,7 @@ public final class LabelFormats {
 
     private LabelFormats(Path path, List<String> given) {
         this.given = given;
-        root = path.toString().matches("(?i).*\\.ya?ml") ? path.toAbsolutePath().resolveSibling("") : path;
+        root = path;
         Consumer<Location> found = file -> {
             List<String> names = Location.of(
                             file.path().orElseThrow().toAbsolutePath().normalize())
