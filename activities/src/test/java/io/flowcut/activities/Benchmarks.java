@@ -115,7 +115,7 @@ public final class Benchmarks {
             masks.add(new BinaryMask(picture.width(), picture.height(), mask));
         }
         Runnable refinements = sideBySide(pool, () -> {
-            DenseCrf crf = new DenseCrf(CrfConfig.DEFAULT);
+            DenseCrf crf = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY);
             return () -> crf.process(picture, masks);
         });
         time("crf", refinements, THREADS, true);

@@ -18,7 +18,7 @@ class WorkflowIdsTest {
     private static DatasetRequest request(String name, String manifestUri, char digit, PipelineConfig config) {
         ArtifactRef manifest = new ArtifactRef(
                 manifestUri, "application/jsonl", String.valueOf(digit).repeat(64), 10);
-        return new DatasetRequest(name, manifest, 3, config, "file:/out", false, Optional.empty());
+        return new DatasetRequest(name, manifest, 3, config, "file:/out", false, Optional.empty(), false);
     }
 
     @Test

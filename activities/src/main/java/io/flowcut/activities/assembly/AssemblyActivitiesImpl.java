@@ -19,7 +19,7 @@ public final class AssemblyActivitiesImpl implements AssemblyActivities {
 
     public AssemblyActivitiesImpl(Storage storage) {
         this.storage = storage;
-        selector = new SegmentSelector(storage.artifacts(), LabelFiles.of(storage.files()));
+        selector = new SegmentSelector(storage.artifacts(), new LabelFiles(storage.files()));
         dataset = new TrainingDataset(storage.artifacts(), storage.files());
     }
 

@@ -59,10 +59,6 @@ public final class DenseCrf {
     /** u0 - u1 of each pixel and mask, those of a pixel side by side. */
     private float[] energies = new float[0];
 
-    public DenseCrf(CrfConfig config) {
-        this(config, Double.POSITIVE_INFINITY);
-    }
-
     /**
      * A CRF of the pixels around the masks; the others are outside. To each mask the pixels of another one are outside half
      * as surely, so that masks which share an object do not give up what lies between them. It ends as soon as next to no label
@@ -70,7 +66,7 @@ public final class DenseCrf {
      *
      * @param reach farthest that a pixel may be from a mask, in deviations of the bilateral kernel, along rows and columns
      */
-    DenseCrf(CrfConfig config, double reach) {
+    public DenseCrf(CrfConfig config, double reach) {
         this.config = config;
         this.reach = reach;
     }

@@ -10,8 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** Opens the files of label outputs and datasets. */
-@FunctionalInterface
-public interface LabelFiles {
+public record LabelFiles(FileSystem files) {
     /**
      * Opens a file of an output folder.
      *
@@ -20,10 +19,14 @@ public interface LabelFiles {
      * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when it is not there, or the URI is of no known
      *     kind
      */
-    InputStream open(String folder, String name);
+    public InputStream open(String folder, String name) {
+        return files.open(Location.of(folder).resolve(name))
+                .orElseThrow(
+                        () -> badInput(folder, "no " + name + " there; expected the output folder of flowcut label"));
+    }
 
     /** The SHA-256 of a file. */
-    default String digest(String folder, String name) {
+    public String digest(String folder, String name) {
         try (InputStream in = open(folder, name)) {
             return new Sha256().stream(in).hex();
         } catch (IOException e) {
@@ -36,24 +39,7 @@ public interface LabelFiles {
      *
      * @param recorded its URI at that time
      */
-    default String video(String folder, String recorded) {
-        return recorded;
-    }
-
-    /** Files that a file system reaches. */
-    static LabelFiles of(FileSystem files) {
-        return new LabelFiles() {
-            @Override
-            public InputStream open(String folder, String name) {
-                return files.open(Location.of(folder).resolve(name))
-                        .orElseThrow(() ->
-                                badInput(folder, "no " + name + " there; expected the output folder of flowcut label"));
-            }
-
-            @Override
-            public String video(String folder, String recorded) {
-                return new MovedVideos(files, Location.of(folder)).find(recorded);
-            }
-        };
+    public String video(String folder, String recorded) {
+        return new MovedVideos(files, Location.of(folder)).find(recorded);
     }
 }

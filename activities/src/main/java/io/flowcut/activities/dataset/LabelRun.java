@@ -137,7 +137,7 @@ public record LabelRun(
      */
     public static Optional<LabelRun> in(Path folder) {
         return Files.isRegularFile(folder.resolve(OutputNames.SUMMARY))
-                ? Optional.of(read(LabelFiles.of(new DiskFiles(false)), folder.toString()))
+                ? Optional.of(read(new LabelFiles(new DiskFiles(false)), folder.toString()))
                 : Optional.empty();
     }
 

@@ -10,8 +10,4 @@ import java.util.Optional;
  *
  * @param moving what the frames beside it say; empty where nobody asked
  */
-public record FrameContext(RgbImage frame, FlowPair flow, Optional<MovingTokens> moving) {
-    public FrameContext(RgbImage frame, FlowPair flow) {
-        this(frame, flow, Optional.empty());
-    }
-}
+public record FrameContext(RgbImage frame, FlowPair flow, Optional<MovingTokens> moving) {}

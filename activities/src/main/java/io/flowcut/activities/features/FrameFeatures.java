@@ -19,11 +19,6 @@ public record FrameFeatures(int rows, int columns, float[] rgb, float[] flow, fl
         }
     }
 
-    /** Features whose motion is not known. */
-    public FrameFeatures(int rows, int columns, float[] rgb, float[] flow) {
-        this(rows, columns, rgb, flow, new float[rows * columns]);
-    }
-
     public int tokens() {
         return rows * columns;
     }

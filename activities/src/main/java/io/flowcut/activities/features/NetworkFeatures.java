@@ -54,11 +54,6 @@ public final class NetworkFeatures implements FeatureExtractor {
     }
 
     @Override
-    public FrameFeatures extract(FrameContext context) {
-        return extractAll(List.of(context)).get(0);
-    }
-
-    @Override
     public List<FrameFeatures> extractAll(List<FrameContext> contexts) {
         if (contexts.isEmpty()) {
             return List.of();

@@ -1,8 +1,9 @@
 package io.flowcut.activities.label;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.flowcut.activities.crf.CrfStep;
 import io.flowcut.activities.crf.MaskRefiner;
-import io.flowcut.activities.crf.RefinerLending;
 import io.flowcut.activities.detection.DetectionMasksStep;
 import io.flowcut.activities.instances.Shots;
 import io.flowcut.activities.instances.sam.BoxSegmenter;
@@ -47,7 +48,12 @@ public final class VideoActivitiesImpl implements VideoActivities {
     private final ArtifactStore store;
     private final Host host;
     private final Networks networks;
-    private final RefinerLending refiners = new RefinerLending();
+
+    /** Refiners keep what depends on the size of the frames from chunk to chunk. With other settings, those of the last go. */
+    private final LoadingCache<CrfConfig, Lending<MaskRefiner>> refiners = Caffeine.newBuilder()
+            .maximumSize(1)
+            .executor(Runnable::run)
+            .build(config -> new Lending<>(() -> new MaskRefiner(config), refiner -> {}));
 
     public VideoActivitiesImpl(VideoProber prober, Host host, Networks networks) {
         this.prober = prober;
@@ -163,7 +169,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     private StepStats refine(VideoInfo video, FrameRange frames, ChunkKeys keys, StepProgress progress) {
         CrfConfig crf = keys.config().plan().crf(keys.proposer().traits());
-        Lending<MaskRefiner> lending = refiners.of(crf);
+        Lending<MaskRefiner> lending = refiners.get(crf);
         Supplier<CrfStep> refining = () -> new CrfStep(
                 video,
                 crf,

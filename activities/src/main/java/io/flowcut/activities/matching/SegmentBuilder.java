@@ -56,7 +56,7 @@ public final class SegmentBuilder {
     }
 
     /** The masks that tracks have in a frame, each with the score and the class of its track. */
-    static List<FrameObject> ofTracks(MasksByFrame<Track> masks, int frame) {
+    private static List<FrameObject> ofTracks(MasksByFrame<Track> masks, int frame) {
         return masks.at(frame).stream()
                 .map(seen -> new FrameObject(seen.mask().mask(), seen.track().score())
                         .with(null, seen.track().className(), null))

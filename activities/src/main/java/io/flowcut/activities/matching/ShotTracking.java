@@ -3,7 +3,6 @@ package io.flowcut.activities.matching;
 import io.flowcut.activities.mask.FrameObjects;
 import io.flowcut.activities.mask.FrameObjectsCodec;
 import io.flowcut.activities.mask.KeyFrameCodec;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.video.View;
@@ -39,7 +38,7 @@ final class ShotTracking implements AutoCloseable {
     /**
      * @param records the masks of the view's frames; closed with this
      * @param motions opens the motion of these frames
-     * @param sink receives the segments, in frames and pixels of the whole video
+     * @param sink receives the segments of masks that are given for all frames, in frames and pixels of the whole video
      */
     ShotTracking(
             View view,
@@ -90,7 +89,8 @@ final class ShotTracking implements AutoCloseable {
         TrackBuilder builder = new TrackBuilder(config, traits, spill);
         for (int t = shot.first(); t < shot.end(); t++) {
             FrameObjects frame = usable(codec.decode(records.next()));
-            count(frame);
+            segments.add(frame);
+            masks += frame.objects().size() * (int) view.span(frame.frame()).count();
             builder.add(
                     new FrameObjects(frame.frame() - shot.first(), frame.width(), frame.height(), frame.objects()),
                     motions.next());
@@ -99,7 +99,6 @@ final class ShotTracking implements AutoCloseable {
         return builder.finish();
     }
 
-    /** Segments are made of the tracks here, since only they have masks in all frames. */
     private void fromKeyFrames(FrameRange shot, StepProgress progress) {
         KeyFrameCodec codec = new KeyFrameCodec();
         KeyFrameTracking tracking = new KeyFrameTracking(config, traits, spill);
@@ -107,20 +106,12 @@ final class ShotTracking implements AutoCloseable {
             tracking.add(codec.decode(records.next()).map(this::usable), motions.next());
             progress.finished(t + 1);
         }
-        StepProgress filled = progress.tally("frames filled and paired");
+        StepProgress filled = progress.tally("frames filled");
         List<Track> tracks = tracking.finish(() -> {
             filled.finished(0);
             return motionsAgain.next();
         });
-        if (!tracks.isEmpty()) {
-            Rle any = tracks.get(0).masks().get(0).mask();
-            MasksByFrame<Track> byFrame = new MasksByFrame<>(tracks, Track::masks);
-            for (int t = shot.first(); t < shot.end(); t++) {
-                count(new FrameObjects(
-                        t, any.width(), any.height(), SegmentBuilder.ofTracks(byFrame, t - shot.first())));
-                filled.finished(0);
-            }
-        }
+
         for (Track track : tracks) {
             track.inWhole(view, shot.first(), spill).ifPresent(whole -> {
                 if (tracking.isGiven(track)) {
@@ -136,12 +127,7 @@ final class ShotTracking implements AutoCloseable {
         return view.visible(frame.from(config.minMaskScore()));
     }
 
-    private void count(FrameObjects frame) {
-        segments.add(frame);
-        masks += frame.objects().size() * (int) view.span(frame.frame()).count();
-    }
-
-    /** The masks of the shots so far, in all frames of the whole video. */
+    /** The masks that were given for all frames so far, in frames of the whole video. */
     int masks() {
         return masks;
     }

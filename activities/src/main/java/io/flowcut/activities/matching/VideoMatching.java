@@ -111,19 +111,7 @@ public final class VideoMatching {
                                 .map(part -> VideoTracks.read(store, part.tracks(), spill))
                                 .toList(),
                         spill);
-                View view = View.of(video, store);
-                StepProgress written = progress.tally("segments written");
-                int masks = SegmentBuilder.build(
-                        new VideoTracks(
-                                video.source().videoId(), video.frames(), video.width(), video.height(), tracks),
-                        view,
-                        shots.stream().map(view::start).toList(),
-                        config,
-                        segment -> {
-                            segments.write(segment);
-                            written.finished(0);
-                        });
-                Counts counts = new Counts(masks, tracks.size(), segments.count());
+                Counts counts = pair(video, tracks, shots, config, segments, progress);
                 ArtifactRef kept = StoredJson.write(
                         store,
                         parts.stream()
@@ -150,7 +138,8 @@ public final class VideoMatching {
                     found.counts().masks(),
                     found.counts().tracks(),
                     found.counts().segments(),
-                    new StepStats(STEP, frames - reused, reused, time.seconds()));
+                    new StepStats(STEP, frames - reused, reused, time.seconds()),
+                    Optional.empty());
         }
     }
 
@@ -191,7 +180,9 @@ public final class VideoMatching {
                         progress);
             }
             List<Track> tracks = tracking.finish();
-            Counts counts = new Counts(tracking.masks(), tracks.size(), writer.count());
+            Counts counts = traits.keyFrames()
+                    ? pair(video, tracks, shots, config, writer, progress)
+                    : new Counts(tracking.masks(), tracks.size(), writer.count());
             // What the tracks were made from is kept as long as they are.
             StepProgress listed = progress.tally("chunks listed");
             Iterable<ArtifactRef> stored =
@@ -212,6 +203,26 @@ public final class VideoMatching {
         store.link(key + TRACKS, made.tracks());
         store.link(key, StoredJson.write(store, made.counts()));
         return made;
+    }
+
+    /** Writes the segments of finished tracks, where only these have masks in all frames. */
+    private Counts pair(
+            VideoInfo video,
+            List<Track> tracks,
+            List<Integer> shots,
+            MatchingConfig config,
+            JsonLines segments,
+            StepProgress progress) {
+        View view = View.of(video, store);
+        StepProgress written = progress.tally("segments written");
+        VideoTracks all =
+                new VideoTracks(video.source().videoId(), video.frames(), video.width(), video.height(), tracks);
+        int masks =
+                SegmentBuilder.build(all, view, shots.stream().map(view::start).toList(), config, segment -> {
+                    segments.write(segment);
+                    written.finished(0);
+                });
+        return new Counts(masks, tracks.size(), segments.count());
     }
 
     private ChunkedRecords records(List<Chunk> chunks) {

@@ -48,7 +48,7 @@ class AssemblyTest {
 
     private SegmentSelection select(String labels, AssemblyConfig config) {
         FileArtifactStore store = new FileArtifactStore(folder.resolve("store"));
-        return new SegmentSelector(store, LabelFiles.of(Storage.local(store).files()))
+        return new SegmentSelector(store, new LabelFiles(Storage.local(store).files()))
                 .process(new SelectRequest(labels, config), PROGRESS);
     }
 
@@ -344,7 +344,7 @@ class AssemblyTest {
 
     @Test
     void labelsOfAnotherKindOfUriAreRefused() {
-        LabelFiles files = LabelFiles.of(
+        LabelFiles files = new LabelFiles(
                 Storage.local(new FileArtifactStore(folder.resolve("store"))).files());
         for (String uri : List.of("http://host/labels", "labels", "file:labels", "::")) {
             assertThatThrownBy(() -> files.open(uri, "run.json")).as(uri).isInstanceOf(FlowCutException.class);

@@ -96,7 +96,10 @@ class TrackEmbeddingsTest {
         VideoInfo info = new VideoInfo(
                 new VideoSource("v", "file:/v", Optional.empty()), "0".repeat(64), 20, SIDE, SIDE, stored, List.of());
         return new TrackEmbeddings(
-                store, new VideoResult(info, stored, stored, stored, 0, tracks.size(), 0, List.of()), encoder);
+                store,
+                new VideoResult(
+                        info, stored, stored, stored, 0, tracks.size(), 0, List.of(), List.of(0), Optional.empty()),
+                encoder);
     }
 
     @Test

@@ -44,7 +44,7 @@ class DenseCrfTest {
         double[] probability =
                 Npy.read(folder.resolve(name + ".q" + number + ".npy")).values();
 
-        RefinedMask refined = new DenseCrf(config(image.width(), 7, 50, 5, 10))
+        RefinedMask refined = new DenseCrf(config(image.width(), 7, 50, 5, 10), Double.POSITIVE_INFINITY)
                 .process(image, List.of(mask))
                 .get(0);
 
@@ -69,7 +69,7 @@ class DenseCrfTest {
         Path folder = Path.of(DenseCrfTest.class.getResource("/crf/picture.png").toURI())
                 .getParent();
 
-        float[] probability = new DenseCrf(config(48, 1.5, 20, 13, 2.5))
+        float[] probability = new DenseCrf(config(48, 1.5, 20, 13, 2.5), Double.POSITIVE_INFINITY)
                 .process(image(folder.resolve("picture.png")), List.of(mask(folder.resolve("mask.png"))))
                 .get(0)
                 .probability();
@@ -92,7 +92,7 @@ class DenseCrfTest {
         Random random = new Random(width * 1000 + height);
         RgbImage image = picture(random, width, height);
 
-        List<RefinedMask> refined = new DenseCrf(CrfConfig.DEFAULT)
+        List<RefinedMask> refined = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY)
                 .process(image, List.of(blob(random, width, height), blob(random, width, height)));
 
         for (RefinedMask mask : refined) {
@@ -121,8 +121,9 @@ class DenseCrfTest {
         RefinedMask near =
                 new DenseCrf(CrfConfig.DEFAULT, 1.5).process(image, masks).get(0);
 
-        RefinedMask everywhere =
-                new DenseCrf(CrfConfig.DEFAULT).process(image, masks).get(0);
+        RefinedMask everywhere = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY)
+                .process(image, masks)
+                .get(0);
         // It ends when next to no label changes.
         int other = 0;
         for (int i = 0; i < given.length; i++) {
@@ -143,7 +144,7 @@ class DenseCrfTest {
         for (int i = 0; i < count; i++) {
             masks.add(blob(random, 53, 41));
         }
-        DenseCrf crf = new DenseCrf(CrfConfig.DEFAULT);
+        DenseCrf crf = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY);
 
         List<RefinedMask> together = crf.process(image, masks);
 
@@ -159,11 +160,11 @@ class DenseCrfTest {
         Random random = new Random(5);
         RgbImage image = picture(random, 40, 30);
         BinaryMask mask = blob(random, 40, 30);
-        float[] fresh = new DenseCrf(CrfConfig.DEFAULT)
+        float[] fresh = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY)
                 .process(image, List.of(mask))
                 .get(0)
                 .probability();
-        DenseCrf used = new DenseCrf(CrfConfig.DEFAULT);
+        DenseCrf used = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY);
         used.process(picture(random, 70, 50), List.of(blob(random, 70, 50), blob(random, 70, 50)));
         used.process(picture(random, 40, 30), List.of(blob(random, 40, 30)));
 
@@ -177,8 +178,8 @@ class DenseCrfTest {
         byte[] all = new byte[64 * 64];
         Arrays.fill(all, (byte) 1);
 
-        List<RefinedMask> refined =
-                new DenseCrf(CrfConfig.DEFAULT).process(image, List.of(empty, new BinaryMask(64, 64, all)));
+        List<RefinedMask> refined = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY)
+                .process(image, List.of(empty, new BinaryMask(64, 64, all)));
 
         assertThat(refined.get(0).labels().area()).isZero();
         assertThat(refined.get(0).agreement()).isEqualTo(1);
@@ -200,7 +201,7 @@ class DenseCrfTest {
             Arrays.fill(pixels, 3 * i, 3 * i + 3, (byte) (truth[i] == 1 ? 200 : 50));
         }
 
-        RefinedMask refined = new DenseCrf(config(width, 7, 50, 5, 10))
+        RefinedMask refined = new DenseCrf(config(width, 7, 50, 5, 10), Double.POSITIVE_INFINITY)
                 .process(new RgbImage(width, 60, pixels), List.of(new BinaryMask(width, 60, given)))
                 .get(0);
 
@@ -218,7 +219,7 @@ class DenseCrfTest {
         }
         given[35 * 90 + 20] = 0;
 
-        RefinedMask refined = new DenseCrf(config(90, 7, 50, 5, 10))
+        RefinedMask refined = new DenseCrf(config(90, 7, 50, 5, 10), Double.POSITIVE_INFINITY)
                 .process(new RgbImage(90, 70, pixels), List.of(new BinaryMask(90, 70, given)))
                 .get(0);
 
@@ -229,7 +230,7 @@ class DenseCrfTest {
     @Test
     void refusesMasksThatDoNotFit() {
         RgbImage image = picture(new Random(7), 8, 8);
-        DenseCrf crf = new DenseCrf(CrfConfig.DEFAULT);
+        DenseCrf crf = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY);
 
         assertThatThrownBy(() -> crf.process(image, List.of(BinaryMask.empty(8, 9))))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -45,7 +45,8 @@ class FeaturesCodecTest {
 
     @Test
     void theFlowPartMayBeEmpty() {
-        FrameFeatures read = codec.decode(codec.encode(new FrameFeatures(2, 3, new float[6], new float[0])));
+        FrameFeatures read =
+                codec.decode(codec.encode(new FrameFeatures(2, 3, new float[6], new float[0], new float[2 * 3])));
         assertThat(read.flow()).isEmpty();
         assertThat(read.motion()).containsOnly(0).hasSize(6);
     }

@@ -31,10 +31,19 @@ class FeaturesStepTest {
         }
 
         @Override
+        public List<FrameFeatures> extractAll(List<FrameContext> contexts) {
+            return contexts.stream().map(this::extract).toList();
+        }
+
         public FrameFeatures extract(FrameContext context) {
-            return new FrameFeatures(1, 1, new float[] {FakeVideo.index(context.frame())}, new float[] {
-                target(context.flow().backward()), target(context.flow().forward())
-            });
+            return new FrameFeatures(
+                    1,
+                    1,
+                    new float[] {FakeVideo.index(context.frame())},
+                    new float[] {
+                        target(context.flow().backward()), target(context.flow().forward())
+                    },
+                    new float[1]);
         }
 
         private float target(Optional<FlowField> field) {

@@ -86,10 +86,12 @@ class NetworkFeaturesTest {
     @ValueSource(strings = {"vit", "vit-onnx"})
     void givesTheKeysOfFrameAndFlowWheel(String model) {
         FlowField forward = field();
-        FrameContext first = new FrameContext(picture(), new FlowPair(Optional.of(forward), Optional.empty()));
-        FrameContext still = new FrameContext(picture(), FlowPair.NONE);
+        FrameContext first =
+                new FrameContext(picture(), new FlowPair(Optional.of(forward), Optional.empty()), Optional.empty());
+        FrameContext still = new FrameContext(picture(), FlowPair.NONE, Optional.empty());
         FlowField backward = field();
-        FrameContext last = new FrameContext(picture(), new FlowPair(Optional.empty(), Optional.of(backward)));
+        FrameContext last =
+                new FrameContext(picture(), new FlowPair(Optional.empty(), Optional.of(backward)), Optional.empty());
         try (ModelRuntime runtime = runtime();
                 NetworkFeatures dino = features(runtime, model, "64x96")) {
             List<FrameFeatures> features = dino.extractAll(List.of(first, still, last));
@@ -112,10 +114,10 @@ class NetworkFeaturesTest {
     @ParameterizedTest
     @CsvSource({"auto, 60, 60", "480x480, 60, 60", "64x128, 8, 16", "fit80, 10, 15"})
     void laysTheGridThatTheSizeAsksFor(String size, int rows, int columns) {
-        FrameContext still = new FrameContext(picture(), FlowPair.NONE);
+        FrameContext still = new FrameContext(picture(), FlowPair.NONE, Optional.empty());
         try (ModelRuntime runtime = runtime();
                 NetworkFeatures dino = features(runtime, "vit", size)) {
-            FrameFeatures features = dino.extract(still);
+            FrameFeatures features = dino.extractAll(List.of(still)).get(0);
             assertThat(features.rows()).isEqualTo(rows);
             assertThat(features.columns()).isEqualTo(columns);
             assertThat(features.rgb()).hasSize(rows * columns * TinyModels.DIMENSION);

@@ -214,8 +214,17 @@ class DatasetStepsTest {
         VideoResult video = whole.result().orElseThrow();
         ArtifactRef gone = store.put("application/json", "x".getBytes(StandardCharsets.UTF_8));
         store.delete(gone);
-        VideoResult broken =
-                new VideoResult(video.info(), video.chunks(), video.tracks(), gone, 1, 1, 1, video.stats());
+        VideoResult broken = new VideoResult(
+                video.info(),
+                video.chunks(),
+                video.tracks(),
+                gone,
+                1,
+                1,
+                1,
+                video.stats(),
+                List.of(0),
+                Optional.empty());
         ArtifactRef brokenOutcomes = record(List.of(new VideoOutcome(0, Optional.of(broken), Optional.empty())));
         assertThatThrownBy(() -> assemble(brokenOutcomes)).isInstanceOf(ActivityFailure.class);
         assertThat(out.resolve("annotations.json")).hasContent(before);
@@ -415,7 +424,9 @@ class DatasetStepsTest {
                 7,
                 2,
                 1,
-                List.of(new StepStats("matching", frames, 0, 0.5)));
+                List.of(new StepStats("matching", frames, 0, 0.5)),
+                List.of(0),
+                Optional.empty());
     }
 
     private static Rle box(int left, int top, int width, int height) {

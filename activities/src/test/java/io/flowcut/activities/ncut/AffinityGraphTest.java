@@ -47,7 +47,7 @@ class AffinityGraphTest {
             Arrays.fill(a, 2 * rgb, 3 * rgb, 0);
             Arrays.fill(b, 2 * flow, 3 * flow, 0);
         }
-        return new FrameFeatures(rows, columns, a, b);
+        return new FrameFeatures(rows, columns, a, b, new float[rows * columns]);
     }
 
     private static double cosine(float[] values, int length, int i, int j) {
@@ -101,7 +101,7 @@ class AffinityGraphTest {
         }
         AffinityGraph masked = graph(features, 0.7, tau);
         masked.mask(mask);
-        AffinityGraph expected = graph(new FrameFeatures(9, 15, rgb, flow), 0.7, tau);
+        AffinityGraph expected = graph(new FrameFeatures(9, 15, rgb, flow, new float[9 * 15]), 0.7, tau);
         boolean[][] joined = joined(expected);
         assertThat(joined(masked)).isDeepEqualTo(joined);
         double[] x = new Random(8).doubles(135, -1, 1).toArray();

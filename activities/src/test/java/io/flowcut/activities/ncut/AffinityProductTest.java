@@ -19,7 +19,7 @@ class AffinityProductTest {
             rgb[i] = levels > 0 ? random.nextInt(levels) - levels / 2 : (float) (random.nextGaussian() + 0.5);
             flow[i] = levels > 0 ? random.nextInt(levels) - levels / 2 : (float) random.nextGaussian();
         }
-        return TokenFeatures.of(new FrameFeatures(rows, columns, rgb, flow), 0.7);
+        return TokenFeatures.of(new FrameFeatures(rows, columns, rgb, flow, new float[rows * columns]), 0.7);
     }
 
     /** The bits from inner products one by one. */

@@ -16,7 +16,7 @@ class MaskScoreTest {
 
     @Test
     void contrastIsTheDifferenceOfMeanAffinities() {
-        FrameFeatures frame = new FrameFeatures(1, 4, DIRECTIONS, DIRECTIONS);
+        FrameFeatures frame = new FrameFeatures(1, 4, DIRECTIONS, DIRECTIONS, new float[4]);
         byte[] mask = {0, 0, 1, 1};
         byte[] none = new byte[4];
         // Inside: (1 + 1 + 2 cos 30) / 4; across: (0 + 0 + 0.5 + 0.5) / 4.
@@ -36,7 +36,7 @@ class MaskScoreTest {
 
     @Test
     void contrastIsOfTheWholeComponent() {
-        FrameFeatures frame = new FrameFeatures(1, 4, DIRECTIONS, DIRECTIONS);
+        FrameFeatures frame = new FrameFeatures(1, 4, DIRECTIONS, DIRECTIONS, new float[4]);
         byte[] covered = {1, 0, 0, 0};
         byte[] component = {1, 1, 0, 0};
         // Inside 1; across (0 + 0.5) / 2.
@@ -78,7 +78,7 @@ class MaskScoreTest {
         float[] unlike = {1, 0, 0, 1, 0, 1, 0, 1};
         FrameFeatures moving = new FrameFeatures(1, 4, unlike, unlike, motion);
         assertThat(score(moving).of(mask, mask, none, 0.5)).isCloseTo(Math.pow(0.25 * 0.25 * 0.5, 0.25), within(1e-12));
-        assertThat(score(new FrameFeatures(1, 4, unlike, unlike)).of(mask, mask, none, 0.5))
+        assertThat(score(new FrameFeatures(1, 4, unlike, unlike, new float[4])).of(mask, mask, none, 0.5))
                 .isZero();
         FrameFeatures withoutFlow = new FrameFeatures(1, 4, unlike, new float[8], motion);
         assertThat(score(withoutFlow).of(mask, mask, none, 0.5)).isCloseTo(Math.sqrt(0.5), within(1e-12));

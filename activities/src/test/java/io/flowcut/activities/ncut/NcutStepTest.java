@@ -20,7 +20,7 @@ class NcutStepTest {
         for (int token = 0; token < 16; token++) {
             features[2 * token + (token < different ? 0 : 1)] = 1;
         }
-        return new FrameFeatures(4, 4, features, features.clone());
+        return new FrameFeatures(4, 4, features, features.clone(), new float[4 * 4]);
     }
 
     @Test

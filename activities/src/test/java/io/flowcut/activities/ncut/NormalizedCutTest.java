@@ -49,7 +49,7 @@ class NormalizedCutTest {
 
     @Test
     void oneTokenHasNoCut() {
-        FrameFeatures features = new FrameFeatures(1, 1, new float[] {1, 2}, new float[] {3});
+        FrameFeatures features = new FrameFeatures(1, 1, new float[] {1, 2}, new float[] {3}, new float[1]);
         assertThat(new NormalizedCut(NcutConfig.DEFAULT).process(features)).isEmpty();
     }
 
@@ -86,12 +86,12 @@ class NormalizedCutTest {
         Arrays.fill(zero, 0, 8, 0);
         broken[1] = Float.NaN;
         broken[6] = Float.POSITIVE_INFINITY;
-        List<FrameObject> expected =
-                new NormalizedCut(NcutConfig.DEFAULT).process(new FrameFeatures(9, 11, zero, clean.flow()));
-        List<FrameObject> actual =
-                new NormalizedCut(NcutConfig.DEFAULT).process(new FrameFeatures(9, 11, broken, clean.flow()));
+        List<FrameObject> expected = new NormalizedCut(NcutConfig.DEFAULT)
+                .process(new FrameFeatures(9, 11, zero, clean.flow(), new float[9 * 11]));
+        List<FrameObject> actual = new NormalizedCut(NcutConfig.DEFAULT)
+                .process(new FrameFeatures(9, 11, broken, clean.flow(), new float[9 * 11]));
         assertThat(actual).usingRecursiveComparison().isEqualTo(expected);
-        check(new FrameFeatures(9, 11, new float[99 * 4], new float[99 * 3]), NcutConfig.DEFAULT);
+        check(new FrameFeatures(9, 11, new float[99 * 4], new float[99 * 3], new float[9 * 11]), NcutConfig.DEFAULT);
     }
 
     private static void check(FrameFeatures features, NcutConfig config) {

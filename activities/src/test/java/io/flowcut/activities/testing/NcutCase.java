@@ -38,7 +38,8 @@ public record NcutCase(Path folder, JsonNode json, FrameFeatures features, NcutC
                 json.get("rows").intValue(),
                 json.get("cols").intValue(),
                 Npy.read(folder.resolve("rgb.npy")).floats(),
-                Npy.read(folder.resolve("flow.npy")).floats());
+                Npy.read(folder.resolve("flow.npy")).floats(),
+                new float[json.get("rows").intValue() * json.get("cols").intValue()]);
         NcutConfig config = new NcutConfig(
                 json.get("alpha").doubleValue(),
                 json.get("tau").doubleValue(),

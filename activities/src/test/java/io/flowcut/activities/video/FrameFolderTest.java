@@ -11,6 +11,7 @@ import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.awt.image.BufferedImage;
@@ -130,7 +131,7 @@ class FrameFolderTest {
     @Test
     void theSharedClipIsRead() {
         Path frames = Golden.shared().resolve("data/clips/bmx-trees/frames");
-        VideoSource source = new InputResolver(Storage.local(store))
+        VideoSource source = new InputResolver(Storage.local(store), FootageConfig.DEFAULT)
                 .resolve(List.of(frames.toString()))
                 .get(0);
         assertThat(source.videoId()).isEqualTo("bmx-trees");

@@ -10,6 +10,7 @@ import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
@@ -52,7 +53,7 @@ class S3InputTest {
     }
 
     private List<VideoSource> resolve(String input) {
-        return new InputResolver(storage).resolve(List.of(input));
+        return new InputResolver(storage, FootageConfig.DEFAULT).resolve(List.of(input));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.VideoIds;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
@@ -233,7 +234,7 @@ public class VideoFileTest {
     void namesMayHoldAnyLetters() throws Exception {
         Path file = TestVideo.h264("mp4", 96, 64).write(folder.resolve("plain.mp4"), 2);
         Path unicode = Files.move(file, folder.resolve("видео 走る #1 %20.mp4"));
-        VideoSource found = new InputResolver(Storage.local(store))
+        VideoSource found = new InputResolver(Storage.local(store), FootageConfig.DEFAULT)
                 .resolve(List.of(unicode.toString()))
                 .get(0);
         assertThat(VideoIds.VALID.matcher(found.videoId()).matches()).isTrue();

@@ -155,7 +155,7 @@ final class ReviewCommand extends BaseCommand {
         PendingCorrections.finish(() -> config.load(environment()), labels, this::note);
 
         LabelledDataset opened = new DatasetOpener(Optional.empty()).open(path);
-        LabelRun run = LabelRun.read(LabelFiles.of(new DiskFiles(false)), path.toString());
+        LabelRun run = LabelRun.read(new LabelFiles(new DiskFiles(false)), path.toString());
         LabelledDataset dataset = new DatasetPart(opened, Optional.empty(), true, run.byId());
         Map<String, List<Integer>> shots =
                 run.videos().stream().collect(Collectors.toMap(SourceVideo::videoId, SourceVideo::shots));

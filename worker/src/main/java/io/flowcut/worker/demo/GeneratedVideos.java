@@ -120,7 +120,9 @@ public final class GeneratedVideos {
                     truth.masks(),
                     tracks.tracks().size(),
                     segments.count(),
-                    List.of(new StepStats("generate", info.frames(), 0, seconds)));
+                    List.of(new StepStats("generate", info.frames(), 0, seconds)),
+                    List.of(0),
+                    Optional.empty());
         } catch (IOException e) {
             throw FlowCutException.storage(folder.toString(), "the clip cannot be written: " + e.getMessage(), e);
         }

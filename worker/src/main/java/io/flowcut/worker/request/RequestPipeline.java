@@ -4,7 +4,7 @@ import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.service.Pipeline;
-import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.worker.service.Pipeline.Steps;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -21,26 +21,6 @@ public record RequestPipeline(Pipeline pipeline, Map<String, String> environment
         RequestActivitiesImpl requests = new RequestActivitiesImpl(new RequestedLabels(storage, config), environment);
         List<Object> activities =
                 Stream.concat(steps.activities().stream(), Stream.of(requests)).toList();
-        return new Steps() {
-            @Override
-            public List<Object> activities() {
-                return activities;
-            }
-
-            @Override
-            public String hostQueue() {
-                return steps.hostQueue();
-            }
-
-            @Override
-            public void check(PipelineConfig run) {
-                steps.check(run);
-            }
-
-            @Override
-            public void close() {
-                steps.close();
-            }
-        };
+        return new Steps(activities, steps.hostQueue(), steps.check(), steps.release());
     }
 }

@@ -66,7 +66,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
     public Job.Submission<DatasetResult> submission(Job.Opened job, Steps steps) {
         PipelineConfig config = job.config().pipeline();
         JobClasses.check(config, job.storage());
-        steps.check(config);
+        steps.check().accept(config);
         DatasetRequest request = request(
                 job.storage(),
                 config,
@@ -189,7 +189,8 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
                         config,
                         request.output(),
                         request.searchAttributes(),
-                        request.resumeFrom()))
+                        request.resumeFrom(),
+                        false))
                 .toList();
         // The folder of an earlier run may have been renamed since.
         Predicate<String> earlier = owner -> same.stream()

@@ -50,7 +50,7 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
     public Job.Submission<DatasetResult> submission(Job.Opened job, Steps steps) {
         PipelineConfig config = job.config().pipeline();
         JobClasses.check(config, job.storage());
-        steps.check(config);
+        steps.check().accept(config);
         List<VideoSource> all = whole.videos(job.storage(), config, new KnownVideos(), found -> {});
         List<VideoSource> counted = spread(all, COUNTED);
         List<VideoSource> samples = new ArrayList<>();

@@ -59,7 +59,7 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
     private static DatasetRequest asGiven(LabelRequest asked, PipelineConfig pipeline, String name, JobOutput output) {
         String inputs = Sha256.of(String.join("\n", asked.inputs()));
         return new DatasetRequest(
-                name, new ArtifactRef("", "", inputs, 0), 0, pipeline, output.uri(), false, Optional.empty());
+                name, new ArtifactRef("", "", inputs, 0), 0, pipeline, output.uri(), false, Optional.empty(), false);
     }
 
     /** Brings finished labels to their place, and writes run.json and the report; after a failure at any point it can be called again. */

@@ -4,6 +4,7 @@ import io.flowcut.activities.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** What carries out the steps of a run. */
 public interface Pipeline {
@@ -14,23 +15,19 @@ public interface Pipeline {
      */
     Steps open(Storage storage, FlowCutConfig config);
 
-    /** The activities of a worker, with what they hold in common. */
-    interface Steps extends AutoCloseable {
-        /** An implementation of every activity interface. */
-        List<Object> activities();
-
-        /** Task queue of the workers that share this one's scratch folder. */
-        String hostQueue();
-
-        /**
-         * Looks, before a run begins, whether this process has the models that it needs, and logs device, engine and precision.
-         *
-         * @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when it has not
-         */
-        void check(PipelineConfig run);
-
-        /** Lets go of what the activities hold in common, when none of them runs any more. */
+    /**
+     * The activities of a worker, with what they hold in common.
+     *
+     * @param activities an implementation of every activity interface
+     * @param hostQueue task queue of the workers that share this one's scratch folder
+     * @param check looks, before a run begins, whether this process has its models, and logs device, engine and precision; else it throws MissingModel
+     * @param release lets go of what the activities hold in common, when none of them runs any more
+     */
+    record Steps(List<Object> activities, String hostQueue, Consumer<PipelineConfig> check, Runnable release)
+            implements AutoCloseable {
         @Override
-        void close();
+        public void close() {
+            release.run();
+        }
     }
 }

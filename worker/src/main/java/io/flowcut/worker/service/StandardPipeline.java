@@ -50,6 +50,7 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,32 +105,17 @@ public class StandardPipeline implements Pipeline {
         SharedDecoders decoders = new SharedDecoders(DECODED_FRAMES, SPARE_PIXELS);
         List<Object> activities = new ArrayList<>(activities(storage, networks, encoders, workers, decoders));
         activities.addAll(trainingActivities(storage, trainingBackend(storage, models, networks.objectness())));
-        return new Steps() {
-            @Override
-            public List<Object> activities() {
-                return activities;
-            }
-
-            @Override
-            public String hostQueue() {
-                return TaskQueues.scratch(storage.scratch().id());
-            }
-
-            @Override
-            public void check(PipelineConfig run) {
-                checkModels(run, networks);
-                if (run.plan().steps().contains(Plan.Step.CLASSES)) {
-                    checkEncoder(encoders.apply(run.classes()), runtime);
-                }
-            }
-
-            @Override
-            public void close() {
-                workers.close();
-                decoders.close();
-                runtime.close();
+        Consumer<PipelineConfig> check = run -> {
+            checkModels(run, networks);
+            if (run.plan().steps().contains(Plan.Step.CLASSES)) {
+                checkEncoder(encoders.apply(run.classes()), runtime);
             }
         };
+        return new Steps(activities, TaskQueues.scratch(storage.scratch().id()), check, () -> {
+            workers.close();
+            decoders.close();
+            runtime.close();
+        });
     }
 
     /** What embeds tracks, to name them. */
@@ -208,7 +194,7 @@ public class StandardPipeline implements Pipeline {
 
     private List<Object> trainingActivities(Storage storage, TrainingBackend backend) {
         ArtifactStore store = storage.artifacts();
-        DatasetReader datasets = new DatasetReader(LabelFiles.of(storage.files()));
+        DatasetReader datasets = new DatasetReader(new LabelFiles(storage.files()));
         return List.of(
                 new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD),
                 new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));

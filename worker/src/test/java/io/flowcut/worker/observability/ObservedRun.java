@@ -106,7 +106,8 @@ final class ObservedRun {
                     config.pipeline(),
                     folder.resolve("out").toUri().toString(),
                     false,
-                    Optional.empty());
+                    Optional.empty(),
+                    false);
         }
     }
 

@@ -90,7 +90,7 @@ class ReviewBenchmark {
                         .probe(new VideoSource(name(video), video.toUri().toString(), Optional.empty()));
                 VideoResult result = VideoTracks.replace(
                         store,
-                        new VideoResult(info, none, none, none, 0, 0, 0, List.of()),
+                        new VideoResult(info, none, none, none, 0, 0, 0, List.of(), List.of(0), Optional.empty()),
                         tracks.apply(info),
                         MatchingConfig.DEFAULT,
                         Optional.empty());

@@ -10,7 +10,6 @@ import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.worker.service.StandardPipeline;
-import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.video.VideoActivities;
 import io.temporal.activity.Activity;
@@ -90,29 +89,15 @@ class JobProgressTest {
         @Override
         public Steps open(Storage storage, FlowCutConfig config) {
             Steps real = new StandardPipeline(Map.of()).open(storage, config);
-            return new Steps() {
-                @Override
-                public List<Object> activities() {
-                    return real.activities().stream()
+            return new Steps(
+                    real.activities().stream()
                             .map(one -> one instanceof VideoActivities || one instanceof DatasetActivities
                                     ? held(one)
                                     : one)
-                            .toList();
-                }
-
-                @Override
-                public String hostQueue() {
-                    return real.hostQueue();
-                }
-
-                @Override
-                public void check(PipelineConfig run) {}
-
-                @Override
-                public void close() {
-                    real.close();
-                }
-            };
+                            .toList(),
+                    real.hostQueue(),
+                    run -> {},
+                    real.release());
         }
 
         private Object held(Object real) {

@@ -79,7 +79,16 @@ class LargeResultTest {
                 VideoSource source = new VideoSource("video-" + i, "file:/videos/video-" + i, Optional.empty());
                 VideoInfo info = new VideoInfo(source, "0".repeat(64), 1, 4, 4, tracks, List.of());
                 VideoResult result = new VideoResult(
-                        info, tracks, tracks, tracks, 0, 0, 0, List.of(new StepStats("flow", 1, 0, 0.5)));
+                        info,
+                        tracks,
+                        tracks,
+                        tracks,
+                        0,
+                        0,
+                        0,
+                        List.of(new StepStats("flow", 1, 0, 0.5)),
+                        List.of(0),
+                        Optional.empty());
                 batch.add(new VideoOutcome(i, Optional.of(result), Optional.empty()));
             }
             root = Optional.of(outcomes.append(new OutcomesRequest(root, batch)));

@@ -270,8 +270,8 @@ class PublishingFaultsTest {
         label(videos(3, 3), out);
         String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
         DatasetResult result = stage(videos(2, 2), staging);
-        DatasetRequest request =
-                new DatasetRequest("clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty());
+        DatasetRequest request = new DatasetRequest(
+                "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
         StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
         return () -> new RequestedLabels(storage, CONFIG).publish(labels);
     }
@@ -374,8 +374,8 @@ class PublishingFaultsTest {
         String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
         DatasetResult result = stage(videos, staging);
         direct.delete(Location.of(staging).resolve("masks/seed5-00001/00001.png"));
-        DatasetRequest request =
-                new DatasetRequest("clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty());
+        DatasetRequest request = new DatasetRequest(
+                "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
         StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
         assertThatThrownBy(() -> new RequestedLabels(storage, CONFIG).publish(labels))
                 .hasMessageContaining("masks/seed5-00001: holds 1 masks for 2 frames");

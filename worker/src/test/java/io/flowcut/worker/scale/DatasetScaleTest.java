@@ -187,7 +187,8 @@ class DatasetScaleTest {
                     config,
                     folder.resolve("out").toUri().toString(),
                     false,
-                    Optional.empty());
+                    Optional.empty(),
+                    false);
         }
     }
 }

@@ -38,6 +38,7 @@ import io.temporal.failure.ApplicationFailure;
 import io.temporal.workflow.Workflow;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Videos that cost nothing: their workflow has no activities and answers with artifacts that all of them share. All that
@@ -101,7 +102,7 @@ final class QuickVideos {
                     new StepStats("ncut", FRAMES, 0, 0.5),
                     new StepStats("crf", FRAMES, 0, 0.5),
                     new StepStats("matching", FRAMES, 0, 0.5));
-            return new VideoResult(info, index, tracks, segments, 1, 1, 0, stats);
+            return new VideoResult(info, index, tracks, segments, 1, 1, 0, stats, List.of(0), Optional.empty());
         }
 
         private static void report(String dataset, VideoEnd end) {

@@ -10,6 +10,10 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities;
+import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
+import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
+import io.flowcut.workflows.video.VideoActivities.MatchingResult;
+import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoSource;
@@ -36,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class DrainTest {
     /** Looks at a video for two seconds, and knows nothing else. */
-    private static final class SlowProbe implements VideoActivities, Pipeline.Steps {
+    private static final class SlowProbe implements VideoActivities {
         private final CountDownLatch begun = new CountDownLatch(1);
         private final AtomicInteger finished = new AtomicInteger();
         private final Chunk chunk;
@@ -84,21 +88,9 @@ class DrainTest {
             throw new UnsupportedOperationException();
         }
 
-        @Override
-        public List<Object> activities() {
-            return List.of(this, chunk);
+        Pipeline.Steps steps() {
+            return new Pipeline.Steps(List.of(this, chunk), TaskQueues.scratch("drain"), run -> {}, () -> {});
         }
-
-        @Override
-        public String hostQueue() {
-            return TaskQueues.scratch("drain");
-        }
-
-        @Override
-        public void check(PipelineConfig run) {}
-
-        @Override
-        public void close() {}
     }
 
     /** A chunk that takes a moment. */
@@ -144,7 +136,7 @@ class DrainTest {
         });
         WorkerConfig oneAtATime = new WorkerConfig(1, 30, 0, "", "");
         try (EmbeddedService service = new EmbeddedService();
-                FlowCutWorker worker = new FlowCutWorker(service.client(), oneAtATime, steps, full -> {})) {
+                FlowCutWorker worker = new FlowCutWorker(service.client(), oneAtATime, steps.steps(), full -> {})) {
             WorkerFactory others = WorkerFactory.newInstance(service.client());
             others.newWorker("test").registerWorkflowImplementationTypes(ChunksImpl.class);
             others.start();
@@ -166,7 +158,8 @@ class DrainTest {
     void aStepInWorkIsFinishedAndNotGivenToAnotherWorker() throws Exception {
         SlowProbe steps = new SlowProbe(() -> {});
         try (EmbeddedService service = new EmbeddedService();
-                FlowCutWorker worker = new FlowCutWorker(service.client(), WorkerConfig.DEFAULT, steps, full -> {})) {
+                FlowCutWorker worker =
+                        new FlowCutWorker(service.client(), WorkerConfig.DEFAULT, steps.steps(), full -> {})) {
             worker.start();
             VideoWorkflow workflow = service.client()
                     .newWorkflowStub(
@@ -179,6 +172,11 @@ class DrainTest {
                     new VideoRequest(
                             new VideoSource("v", "file:/v", Optional.empty()),
                             PipelineConfig.DEFAULT,
+                            Optional.empty(),
+                            false,
+                            Optional.empty(),
+                            0,
+                            Optional.empty(),
                             Optional.empty()));
             steps.begun.await();
 

@@ -34,18 +34,6 @@ public record DatasetRequest(
         }
     }
 
-    /** A dataset whose videos every release can read. */
-    public DatasetRequest(
-            String name,
-            ArtifactRef manifest,
-            int videos,
-            PipelineConfig config,
-            String output,
-            boolean searchAttributes,
-            Optional<DatasetCheckpoint> resumeFrom) {
-        this(name, manifest, videos, config, output, searchAttributes, resumeFrom, false);
-    }
-
     /** The same request under another name, or for another folder. */
     public DatasetRequest to(String otherName, String otherOutput) {
         return new DatasetRequest(

@@ -59,18 +59,6 @@ public interface VideoActivities {
             naming = naming == null ? Optional.empty() : naming;
         }
 
-        /** Tracks without classes. */
-        public MatchingResult(
-                ArtifactRef chunks,
-                ArtifactRef tracks,
-                ArtifactRef segments,
-                int maskCount,
-                int trackCount,
-                int segmentCount,
-                StepStats stats) {
-            this(chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, Optional.empty());
-        }
-
         public MatchingResult with(StepStats other) {
             return new MatchingResult(chunks, tracks, segments, maskCount, trackCount, segmentCount, other, naming);
         }

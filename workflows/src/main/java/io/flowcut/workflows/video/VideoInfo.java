@@ -37,20 +37,6 @@ public record VideoInfo(
         detected = detected == null ? Optional.empty() : detected;
     }
 
-    /** Without the time of the probe. */
-    public VideoInfo(
-            VideoSource source,
-            String digest,
-            int frames,
-            int width,
-            int height,
-            ArtifactRef index,
-            List<String> warnings,
-            Optional<Distinct> distinct,
-            Optional<Footage> detected) {
-        this(source, digest, frames, width, height, index, warnings, distinct, detected, 0);
-    }
-
     /** A video that is worked on as it is. */
     public VideoInfo(
             VideoSource source,
@@ -60,7 +46,7 @@ public record VideoInfo(
             int height,
             ArtifactRef index,
             List<String> warnings) {
-        this(source, digest, frames, width, height, index, warnings, Optional.empty(), Optional.empty());
+        this(source, digest, frames, width, height, index, warnings, Optional.empty(), Optional.empty(), 0);
     }
 
     /**
@@ -77,7 +63,7 @@ public record VideoInfo(
     public VideoInfo at(String uri) {
         VideoSource moved =
                 new VideoSource(source.videoId(), uri, source.frameList(), source.choice(), source.prompts());
-        return new VideoInfo(moved, digest, frames, width, height, index, warnings, distinct, detected);
+        return new VideoInfo(moved, digest, frames, width, height, index, warnings, distinct, detected, 0);
     }
 
     public VideoInfo probedIn(double seconds) {

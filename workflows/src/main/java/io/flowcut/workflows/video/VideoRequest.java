@@ -30,11 +30,6 @@ public record VideoRequest(
         job = job == null ? Optional.empty() : job;
     }
 
-    /** A video of no dataset, without search attributes. */
-    public VideoRequest(VideoSource video, PipelineConfig config, Optional<VideoCheckpoint> resumeFrom) {
-        this(video, config, Optional.empty(), false, resumeFrom, 0, Optional.empty(), Optional.empty());
-    }
-
     /** The settings of the job as they hold for this video, which may have prompts. */
     PipelineConfig ofVideo() {
         return config.with(video.prompts());

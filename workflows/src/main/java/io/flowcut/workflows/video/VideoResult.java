@@ -31,19 +31,6 @@ public record VideoResult(
         naming = naming == null ? Optional.empty() : naming;
     }
 
-    /** Of a video that is taken as one shot. */
-    public VideoResult(
-            VideoInfo info,
-            ArtifactRef chunks,
-            ArtifactRef tracks,
-            ArtifactRef segments,
-            int maskCount,
-            int trackCount,
-            int segmentCount,
-            List<StepStats> stats) {
-        this(info, chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, List.of(0), Optional.empty());
-    }
-
     /** The same after one more step. */
     public VideoResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();

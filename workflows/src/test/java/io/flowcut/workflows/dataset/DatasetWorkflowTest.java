@@ -133,7 +133,16 @@ class DatasetWorkflowTest {
         });
         DatasetRequest request = request(3, new DatasetConfig(2, 50, NO_LIMIT));
         WorkflowClient.start(
-                already::labelVideo, new VideoRequest(FakeSteps.video("v1"), request.config(), Optional.empty()));
+                already::labelVideo,
+                new VideoRequest(
+                        FakeSteps.video("v1"),
+                        request.config(),
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        0,
+                        Optional.empty(),
+                        Optional.empty()));
         await(() -> !steps.calls("flow").isEmpty());
         DatasetResult result = workers.dataset(ID).labelDataset(request);
 

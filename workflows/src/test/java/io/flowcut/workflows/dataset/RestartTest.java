@@ -89,7 +89,8 @@ class RestartTest {
                 LabellingWorkers.withNetwork(ONE_VIDEO.config()),
                 "file:/out",
                 false,
-                Optional.empty());
+                Optional.empty(),
+                false);
 
         assertThat(label(workers, cuts).stats()).map(StepStats::step).contains("features", "ncut");
     }

@@ -187,7 +187,8 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
                 List.of(),
                 Optional.ofNullable(distinct.get(source.videoId()))
                         .map(left -> new VideoInfo.Distinct("2".repeat(64), left, index)),
-                Optional.empty());
+                Optional.empty(),
+                0);
     }
 
     @Override
@@ -257,7 +258,14 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         int count = video.video().frames();
         StepStats stats = new StepStats("matching", count, 0, 0.25);
         return new MatchingResult(
-                ref(id + "/chunks"), ref(id + "/tracks"), ref(id + "/segments"), count, 1, count - 1, stats);
+                ref(id + "/chunks"),
+                ref(id + "/tracks"),
+                ref(id + "/segments"),
+                count,
+                1,
+                count - 1,
+                stats,
+                Optional.empty());
     }
 
     @Override

@@ -71,7 +71,15 @@ class HistoryRecorder {
     }
 
     private static VideoRequest videoRequest(PipelineConfig config) {
-        return new VideoRequest(FakeSteps.video("v"), config, Optional.empty());
+        return new VideoRequest(
+                FakeSteps.video("v"),
+                config,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private void videoOfThreeChunks(String name, PipelineConfig config, TestWorkflowEnvironment environment)

@@ -182,7 +182,14 @@ public final class LabellingWorkers {
 
     public static DatasetRequest request(int videos, DatasetConfig dataset) {
         return new DatasetRequest(
-                "set", FakeSteps.ref("manifest"), videos, config(16, 2, dataset), "file:/out", false, Optional.empty());
+                "set",
+                FakeSteps.ref("manifest"),
+                videos,
+                config(16, 2, dataset),
+                "file:/out",
+                false,
+                Optional.empty(),
+                false);
     }
 
     /** The histories of all runs of a workflow, in order, from the given first run on. */

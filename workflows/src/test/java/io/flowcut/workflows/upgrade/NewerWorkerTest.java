@@ -39,8 +39,15 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class NewerWorkerTest {
     private static final ObjectMapper JSON = JacksonJsonPayloadConverter.newDefaultObjectMapper();
-    private static final VideoRequest VIDEO =
-            new VideoRequest(FakeSteps.video("v"), PipelineConfig.DEFAULT, Optional.empty());
+    private static final VideoRequest VIDEO = new VideoRequest(
+            FakeSteps.video("v"),
+            PipelineConfig.DEFAULT,
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty());
 
     private final TestWorkflowEnvironment environment = LabellingWorkers.environment();
     private final FakeSteps steps = new FakeSteps();

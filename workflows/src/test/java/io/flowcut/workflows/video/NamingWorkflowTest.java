@@ -96,8 +96,8 @@ class NamingWorkflowTest {
         DatasetWorkflow workflow =
                 LabellingWorkers.start(environment, new FakeSteps(), recorder).dataset("set");
 
-        workflow.labelDataset(
-                new DatasetRequest("set", FakeSteps.ref("manifest"), 1, config, "file:/out", false, Optional.empty()));
+        workflow.labelDataset(new DatasetRequest(
+                "set", FakeSteps.ref("manifest"), 1, config, "file:/out", false, Optional.empty(), false));
 
         assertThat(calls).containsExactly(expected.split(","));
         assertThat(workflow.progress().gpu().seconds()).isEqualTo(gpuSeconds);

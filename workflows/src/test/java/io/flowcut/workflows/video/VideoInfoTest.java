@@ -23,7 +23,8 @@ class VideoInfoTest {
                 INDEX,
                 List.of(),
                 Optional.of(distinct),
-                Optional.empty());
+                Optional.empty(),
+                0);
         VideoInfo moved = video.at("file:/new/a.mp4");
         assertThat(moved.source().uri()).isEqualTo("file:/new/a.mp4");
         assertThat(moved.view().frames()).isEqualTo(16);

@@ -67,19 +67,41 @@ class VideoWorkflowTest {
     /** With a network, which has the most steps. */
     private static VideoRequest request(int chunkFrames, int parallelism) {
         return new VideoRequest(
-                video("v"), withNetwork(config(chunkFrames, parallelism, DatasetConfig.DEFAULT)), Optional.empty());
+                video("v"),
+                withNetwork(config(chunkFrames, parallelism, DatasetConfig.DEFAULT)),
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static VideoRequest withoutNetwork(int chunkFrames, int parallelism) {
-        return new VideoRequest(video("v"), config(chunkFrames, parallelism, DatasetConfig.DEFAULT), Optional.empty());
+        return new VideoRequest(
+                video("v"),
+                config(chunkFrames, parallelism, DatasetConfig.DEFAULT),
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Test
     void aTrainedModelTakesThePlaceOfFeaturesAndCuts(TestWorkflowEnvironment environment) {
         steps.frames("v", 32);
         VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);
-        VideoResult result = workflow.labelVideo(
-                new VideoRequest(video("v"), predicting(config(16, 1, DatasetConfig.DEFAULT)), Optional.empty()));
+        VideoResult result = workflow.labelVideo(new VideoRequest(
+                video("v"),
+                predicting(config(16, 1, DatasetConfig.DEFAULT)),
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.empty()));
 
         assertThat(steps.calls())
                 .map(FakeSteps.Call::toString)
@@ -237,7 +259,15 @@ class VideoWorkflowTest {
                 d.prompts());
         VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);
 
-        workflow.labelVideo(new VideoRequest(FakeSteps.video("v"), config, Optional.empty()));
+        workflow.labelVideo(new VideoRequest(
+                FakeSteps.video("v"),
+                config,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.empty()));
 
         List<FakeSteps.Call> elsewhere = steps.calls().stream()
                 .filter(call -> !call.taskQueue().equals(TaskQueues.CPU))
@@ -663,7 +693,15 @@ class VideoWorkflowTest {
                 c.prompts());
         VideoResult result = LabellingWorkers.start(environment, steps)
                 .video(ID)
-                .labelVideo(new VideoRequest(video("v"), outlined, Optional.empty()));
+                .labelVideo(new VideoRequest(
+                        video("v"),
+                        outlined,
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        0,
+                        Optional.empty(),
+                        Optional.empty()));
 
         assertThat(steps.calls("crf")).containsExactly("crf v 0", "crf v 0", "crf v 75");
         assertThat(steps.calls())
@@ -685,7 +723,15 @@ class VideoWorkflowTest {
 
         VideoResult result = LabellingWorkers.start(environment, steps)
                 .video(ID)
-                .labelVideo(new VideoRequest(prompted, config(16, 1, DatasetConfig.DEFAULT), Optional.empty()));
+                .labelVideo(new VideoRequest(
+                        prompted,
+                        config(16, 1, DatasetConfig.DEFAULT),
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        0,
+                        Optional.empty(),
+                        Optional.empty()));
 
         assertThat(steps.calls())
                 .filteredOn(call -> call.taskQueue().equals(TaskQueues.GPU))

@@ -56,7 +56,7 @@ public final class DatasetPictures {
         if (DatasetOpener.isLabels(folder)) {
 
             String uri = Location.of(folder).uri();
-            LabelRun.read(LabelFiles.of(storage.files()), uri)
+            LabelRun.read(new LabelFiles(storage.files()), uri)
                     .videos()
                     .forEach(video -> sources.put(video.videoId(), video));
         }

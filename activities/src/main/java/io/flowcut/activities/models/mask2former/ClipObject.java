@@ -2,6 +2,7 @@ package io.flowcut.activities.models.mask2former;
 
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
 import java.util.Arrays;
 
 /**
@@ -19,10 +20,6 @@ record ClipObject(float score, int height, int width, float[] logits) {
             float[] small = Arrays.copyOfRange(logits, frame * size, (frame + 1) * size);
             stretched = filter.resize(small, width, height, 1, newWidth, newHeight);
         }
-        BinaryMask mask = BinaryMask.empty(newWidth, newHeight);
-        for (int i = 0; i < stretched.length; i++) {
-            mask.pixels()[i] = (byte) (stretched[i] > 0 ? 1 : 0);
-        }
-        return mask;
+        return BinaryMask.where(newWidth, newHeight, new Box(0, 0, newWidth, newHeight), i -> stretched[i] > 0);
     }
 }

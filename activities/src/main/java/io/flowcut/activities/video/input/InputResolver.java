@@ -26,12 +26,10 @@ public final class InputResolver {
     private final FootageConfig footage;
     private final Map<String, String> prompts = new HashMap<>();
 
-    /** @param storage where inputs in S3 are looked for; takes the frame lists of manifests */
-    public InputResolver(Storage storage) {
-        this(storage, FootageConfig.DEFAULT);
-    }
-
-    /** @param footage what is labelled of each video, unless its line in a manifest says otherwise */
+    /**
+     * @param storage where inputs in S3 are looked for; takes the frame lists of manifests
+     * @param footage what is labelled of each video, unless its line in a manifest says otherwise
+     */
     public InputResolver(Storage storage, FootageConfig footage) {
         this.footage = footage;
         this.storage = storage;

@@ -81,7 +81,8 @@ public final class VideoProber {
                     warnings,
                     Optional.ofNullable(viewDigest)
                             .map(name -> new VideoInfo.Distinct(name, viewFrames, view.orElseThrow())),
-                    Optional.of(footage).filter(found -> !found.equals(Footage.plain(frames, width, height))));
+                    Optional.of(footage).filter(found -> !found.equals(Footage.plain(frames, width, height))),
+                    0);
         }
     }
 

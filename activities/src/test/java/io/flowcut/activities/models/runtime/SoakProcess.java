@@ -14,6 +14,7 @@ import io.flowcut.workflows.config.FlowConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
@@ -56,7 +57,8 @@ final class SoakProcess {
                                 Architectures.open(models, flowConfig.model(), ModelCard.Kind.FLOW, Graph.class));
                         NetworkFeatures dino = new NetworkFeatures(featuresConfig, models)) {
                     FlowField field = raft.estimate(last, next);
-                    dino.extract(new FrameContext(last, new FlowPair(Optional.of(field), Optional.empty())));
+                    dino.extractAll(List.of(new FrameContext(
+                            last, new FlowPair(Optional.of(field), Optional.empty()), Optional.empty())));
                 }
                 last = next;
                 if (frame == warmUp || frame == frames) {

@@ -11,6 +11,7 @@ import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class CodecsTest {
         TestVideo.rare(64, 48).write(folder.resolve("capture.dat"), 3);
         try (Storage usual = storage();
                 Storage extended = storage("asv1")) {
-            VideoSource source = new InputResolver(usual)
+            VideoSource source = new InputResolver(usual, FootageConfig.DEFAULT)
                     .resolve(List.of(folder.resolve("capture.dat").toString()))
                     .get(0);
             badInput(() -> new VideoProber(usual).probe(source), "capture.dat", "storage.extraCodecs=asv1");

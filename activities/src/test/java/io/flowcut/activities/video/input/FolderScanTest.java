@@ -7,6 +7,7 @@ import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.TestVideo;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +83,7 @@ class FolderScanTest {
     }
 
     private List<String> ids() {
-        return new InputResolver(Storage.local(new MemoryStore()))
+        return new InputResolver(Storage.local(new MemoryStore()), FootageConfig.DEFAULT)
                 .resolve(List.of(folder.toString())).stream()
                         .map(VideoSource::videoId)
                         .toList();

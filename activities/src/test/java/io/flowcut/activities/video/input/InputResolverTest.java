@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,7 @@ class InputResolverTest {
     Path root;
 
     private final MemoryStore store = new MemoryStore();
-    private final InputResolver resolver = new InputResolver(Storage.local(store));
+    private final InputResolver resolver = new InputResolver(Storage.local(store), FootageConfig.DEFAULT);
 
     @Test
     void aFolderOfFramesIsOneVideo() throws IOException {

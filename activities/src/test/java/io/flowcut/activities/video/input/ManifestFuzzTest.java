@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -66,7 +67,8 @@ class ManifestFuzzTest {
     void anyPiecesAreReadOrRefused(@ForAll("manifests") byte[] content) throws IOException {
         Path manifest = Files.write(folder.resolve("fuzz.jsonl"), content);
         try {
-            assertThat(new InputResolver(Storage.local(new MemoryStore())).resolve(List.of(manifest.toString())))
+            assertThat(new InputResolver(Storage.local(new MemoryStore()), FootageConfig.DEFAULT)
+                            .resolve(List.of(manifest.toString())))
                     .isNotEmpty();
         } catch (FlowCutException e) {
             assertThat(e.type()).isEqualTo(ErrorType.BAD_INPUT);

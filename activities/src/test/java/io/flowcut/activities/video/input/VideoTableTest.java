@@ -33,7 +33,8 @@ class VideoTableTest {
 
     private List<VideoSource> resolve(String name, String text, Charset charset) throws IOException {
         Path list = Files.writeString(root.resolve(name), text, charset);
-        return new InputResolver(Storage.local(new MemoryStore())).resolve(List.of(list.toString()));
+        return new InputResolver(Storage.local(new MemoryStore()), FootageConfig.DEFAULT)
+                .resolve(List.of(list.toString()));
     }
 
     private List<VideoSource> resolve(String text) throws IOException {

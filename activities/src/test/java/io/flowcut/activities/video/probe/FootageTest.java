@@ -20,6 +20,7 @@ import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.input.InputResolver;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Area;
 import io.flowcut.workflows.video.VideoInfo;
@@ -96,7 +97,7 @@ class FootageTest {
                         .formatted(video, footage)
                         .replace('\'', '"'));
         return new VideoProber(storage)
-                .probe(new InputResolver(storage)
+                .probe(new InputResolver(storage, FootageConfig.DEFAULT)
                         .resolve(List.of(manifest.toString()))
                         .get(0));
     }
