@@ -43,7 +43,7 @@ public final class DetectionMasksStep implements FrameStep<DetectionMasksStep.In
      * @param objects empty unless it is a key frame
      * @param image empty where there are no objects
      */
-    public record Input(int frame, Optional<List<FrameObject>> objects, Optional<RgbImage> image) {}
+    public record Input(int frame, Optional<FrameObjects> objects, Optional<RgbImage> image) {}
 
     /**
      * @param source closed with this, as are the detections and SAM
@@ -69,8 +69,11 @@ public final class DetectionMasksStep implements FrameStep<DetectionMasksStep.In
 
     @Override
     public Input read(int frame) {
-        Optional<List<FrameObject>> objects = codec.decode(detections.next()).map(FrameObjects::objects);
-        return new Input(frame, objects, objects.filter(some -> !some.isEmpty()).map(some -> source.read(frame)));
+        Optional<FrameObjects> objects = codec.decode(detections.next());
+        return new Input(
+                frame,
+                objects,
+                objects.filter(some -> !some.objects().isEmpty()).map(some -> source.read(frame)));
     }
 
     @Override
@@ -82,8 +85,9 @@ public final class DetectionMasksStep implements FrameStep<DetectionMasksStep.In
                                 video.width(),
                                 video.height(),
                                 input.image()
-                                        .map(image -> process(image, objects))
-                                        .orElse(List.of())))))
+                                        .map(image -> process(image, objects.objects()))
+                                        .orElse(List.of()),
+                                objects.partial()))))
                 .toList();
     }
 

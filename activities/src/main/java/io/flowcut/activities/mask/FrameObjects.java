@@ -1,6 +1,9 @@
 package io.flowcut.activities.mask;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 
 /**
@@ -8,12 +11,20 @@ import java.util.List;
  *
  * @param frame index of the frame in its video, from 0
  * @param objects each with a mask of this size; empty when nothing was found
+ * @param partial whether only some objects were looked for, so that the others are not missing
  */
 public record FrameObjects(
         int frame,
         int width,
         int height,
-        @JsonProperty("masks") List<FrameObject> objects) {
+        @JsonProperty("masks") List<FrameObject> objects,
+
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        boolean partial) {
+    /** A frame in which all objects were looked for. */
+    public FrameObjects(int frame, int width, int height, List<FrameObject> objects) {
+        this(frame, width, height, objects, false);
+    }
 
     public FrameObjects {
         objects = List.copyOf(objects);
@@ -34,6 +45,7 @@ public record FrameObjects(
                 frame,
                 width,
                 height,
-                objects.stream().filter(mask -> mask.score() >= minScore).toList());
+                objects.stream().filter(mask -> mask.score() >= minScore).toList(),
+                partial);
     }
 }

@@ -11,6 +11,7 @@ import io.flowcut.activities.motion.FlowField;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.Plan;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +43,9 @@ final class KeyFrameTracking {
     private final TrackSheet given;
 
     private final IntStream.Builder keys = IntStream.builder();
+
+    /** The key frames, by their indices, in which only some objects were looked for. */
+    private final BitSet partial = new BitSet();
 
     /** The last key frame, which waits for its motion to the next one. */
     private @Nullable FrameObjects waiting;
@@ -80,6 +84,7 @@ final class KeyFrameTracking {
             waiting = objects.get();
             since.clear();
             keys.add(frames);
+            partial.set(tracked, waiting.partial());
         }
         since.add(motion);
         frames++;
@@ -144,7 +149,9 @@ final class KeyFrameTracking {
                 tracks.add(track.numbered(++last));
             }
         }
-        return new MaskInterpolation(keys.build().toArray(), frames, config.maxGap(), spill).process(tracks, motions);
+        // Prompts say themselves where an object is hidden.
+        return new MaskInterpolation(keys.build().toArray(), partial, frames, prompts ? 1 : config.maxGap(), spill)
+                .process(tracks, motions);
     }
 
     boolean isGiven(Track track) {

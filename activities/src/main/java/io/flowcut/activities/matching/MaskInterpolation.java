@@ -6,6 +6,7 @@ import io.flowcut.activities.mask.BoxedMask;
 import io.flowcut.activities.mask.Rle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ final class MaskInterpolation {
     private static final double LEAST_VISIBLE = 0.3;
 
     private final int[] keys;
+    private final BitSet partial;
     private final int frames;
     private final int maxGap;
     private final MaskSpill spill;
@@ -44,10 +46,12 @@ final class MaskInterpolation {
 
     /**
      * @param keys the key frames, ascending
+     * @param partial the indices of those that do not count as a step, since only some objects were looked for
      * @param maxGap the longest step from key frame to key frame that is filled
      */
-    MaskInterpolation(int[] keys, int frames, int maxGap, MaskSpill spill) {
+    MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap, MaskSpill spill) {
         this.keys = keys;
+        this.partial = partial;
         this.frames = frames;
         this.maxGap = maxGap;
         this.spill = spill;
@@ -93,6 +97,12 @@ final class MaskInterpolation {
         return filled;
     }
 
+    private int steps(TrackMask before, TrackMask after) {
+        return after.frame()
+                - before.frame()
+                - partial.get(before.frame() + 1, after.frame()).cardinality();
+    }
+
     /** The frame at which an interval begins. One lies before the first key frame, and the last one ends with the shot. */
     private int start(int key) {
         return key < 0 ? 0 : key < keys.length ? keys[key] : frames;
@@ -132,7 +142,7 @@ final class MaskInterpolation {
             int index = TrackMask.before(seen, key + 1);
             TrackMask before = index > 0 ? seen.get(index - 1) : null;
             TrackMask after = index < seen.size() ? seen.get(index) : null;
-            if (before != null && after != null && after.frame() - before.frame() <= maxGap) {
+            if (before != null && after != null && steps(before, after) <= maxGap) {
                 blend(owner, before, after);
                 return;
             }
@@ -174,10 +184,10 @@ final class MaskInterpolation {
             }
             int width = before.mask().width();
             MaskBlend blend = new MaskBlend(before.mask(), after.mask());
-            boolean missed = after.frame() - before.frame() > 1;
+            boolean straight = after.frame() - before.frame() > 1;
 
-            double[][] forward = missed ? new double[length + 1][2] : FlowPath.of(blend.from(), motion, width, true);
-            double[][] backward = missed ? forward : FlowPath.of(blend.to(), motion, width, false);
+            double[][] forward = straight ? new double[length + 1][2] : FlowPath.of(blend.from(), motion, width, true);
+            double[][] backward = straight ? forward : FlowPath.of(blend.to(), motion, width, false);
 
             for (int step = firstBlended; step < length; step++) {
                 double share =
@@ -188,8 +198,9 @@ final class MaskInterpolation {
                     (1 - share) * forward[step][1] + share * backward[step][1]
                 };
                 Rle mask = blend.at(
-                        share, offset, missed ? FlowPair.NONE : toKeyFrames.computeIfAbsent(step, this::chained));
-                claims.get(step).add(new Claim(owner, mask, Math.min(before.score(), after.score()), missed));
+                        share, offset, straight ? FlowPair.NONE : toKeyFrames.computeIfAbsent(step, this::chained));
+                claims.get(step)
+                        .add(new Claim(owner, mask, Math.min(before.score(), after.score()), steps(before, after) > 1));
             }
         }
     }

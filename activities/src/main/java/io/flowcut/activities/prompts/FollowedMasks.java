@@ -25,18 +25,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The masks of the objects that SAM follows from their prompts: once forward through the video, and once backward. Each part of the way is
  * stored, and begins from nothing but the prompts and the stored masks before it. So a kill costs one part, and changes no byte.
  */
 final class FollowedMasks {
-    /** Key frames of a part, whose images are in memory. */
-    private static final int PART = 32;
+    /** Steps from key frame to key frame that a part has. Its images are in memory. */
+    private static final int PART = 16;
 
     /** Pixels that images are reduced to. */
-    private static final double MOST_PIXELS = 1280 * 720;
+    private static final double MOST_PIXELS = 1024 * 576;
 
     private static final long BYTES = 220L << 20;
 
@@ -52,6 +54,7 @@ final class FollowedMasks {
     private final StepKey key;
     private final int width;
     private final int height;
+    /** Each begins with the key frame that the one before ends with. */
     private final List<FrameRange> parts = new ArrayList<>();
 
     /** The parts that have masks, by their first frames. */
@@ -73,8 +76,8 @@ final class FollowedMasks {
         width = (int) Math.ceil(scale * worked.width());
         height = (int) Math.ceil(scale * worked.height());
         int[] keys = schedule.keyFrames().stream().toArray();
-        for (int i = 0; i < keys.length; i += PART) {
-            parts.add(new FrameRange(keys[i], i + PART < keys.length ? keys[i + PART] : worked.frames()));
+        for (int i = 0; i < Math.max(1, keys.length - 1); i += PART) {
+            parts.add(new FrameRange(keys[i], keys[Math.min(i + PART, keys.length - 1)] + 1));
         }
     }
 
@@ -88,9 +91,7 @@ final class FollowedMasks {
             for (int i = 0; i < parts.size(); i++) {
                 FrameRange part = parts.get(forward ? i : parts.size() - 1 - i);
                 List<Integer> legs = IntStream.of(followed)
-                        .filter(number -> leg(number).isForward() == forward
-                                && leg(number).first() < part.end()
-                                && part.first() < leg(number).end())
+                        .filter(number -> leg(number).isForward() == forward && hasWork(leg(number), part))
                         .filter(number -> missed(number, part) < PromptFollower.PATIENCE)
                         .boxed()
                         .toList();
@@ -115,17 +116,23 @@ final class FollowedMasks {
         return seconds;
     }
 
+    /** A leg that only touches a part has none, unless its points need their mask. */
+    private boolean hasWork(Schedule.Leg leg, FrameRange part) {
+        int shared = Math.min(leg.end(), part.end()) - Math.max(leg.first(), part.first());
+        return shared > 1 || (shared == 1 && leg.from() == leg.last());
+    }
+
     private Schedule.Leg leg(int number) {
         return schedule.legs().get(number);
     }
 
-    /** The key frames before a part in which the object of a leg was looked for in vain. */
+    /** The key frames up to a part in which the object of a leg was looked for in vain. */
     private int missed(int number, FrameRange part) {
         int seen = recent.containsKey(number)
                 ? recent.get(number).frame()
                 : leg(number).from();
-        int first = leg(number).isForward() ? seen + 1 : part.end();
-        int end = leg(number).isForward() ? part.first() : seen;
+        int first = leg(number).isForward() ? seen + 1 : part.end() - 1;
+        int end = leg(number).isForward() ? part.first() + 1 : seen;
         return first < end ? schedule.keyFrames().get(first, end).cardinality() : 0;
     }
 
@@ -149,53 +156,79 @@ final class FollowedMasks {
     }
 
     private List<byte[]> follow(FrameRange part, List<Integer> legs, boolean forward, Runnable alive) {
-        List<Integer> keys = new ArrayList<>(IntStream.range(part.first(), part.end())
-                .filter(frame -> schedule.keyFrames().get(frame)
-                        && legs.stream().anyMatch(i -> leg(i).first() <= frame && frame < leg(i).end()))
+        List<Integer> keys = IntStream.range(part.first(), part.end())
+                .filter(schedule.keyFrames()::get)
                 .boxed()
-                .toList());
-        Map<Integer, List<FrameObject>> found = new HashMap<>();
+                .sorted(forward ? Comparator.naturalOrder() : Comparator.reverseOrder())
+                .toList();
+        Map<Integer, Map<Integer, FrameObject>> found = new HashMap<>();
         try (FrameSource source = tools.frames().get()) {
             // A decoder is fast only forward. Images of earlier prompts are read when they are needed.
             Map<Integer, RgbImage> images = new HashMap<>();
-            keys.forEach(frame -> images.put(frame, image(source, frame, alive)));
+            IntStream.range(1, keys.size())
+                    .flatMap(i -> IntStream.rangeClosed(0, PromptFollower.STEPS)
+                            .map(step -> PromptFollower.between(keys.get(i - 1), keys.get(i), step)))
+                    .filter(frame -> legs.stream().anyMatch(i -> leg(i).first() <= frame && frame < leg(i).end()))
+                    .sorted()
+                    .distinct()
+                    .forEachOrdered(frame -> images.put(frame, image(source, frame, alive)));
             IntFunction<RgbImage> all =
                     frame -> Objects.requireNonNullElseGet(images.get(frame), () -> image(source, frame, alive));
             try (PromptFollower follower =
                     new PromptFollower(tools.runtime(), tools.sam(), all, width, height, alive)) {
-                legs.stream()
-                        .filter(number ->
-                                leg(number).from() < part.first() || leg(number).from() >= part.end())
-                        .forEach(number -> follower.begin(
-                                number, seed(number), Optional.ofNullable(recent.get(number)), missed(number, part)));
-                keys.sort(forward ? Comparator.naturalOrder() : Comparator.reverseOrder());
-                keys.forEach(frame -> found.put(frame, step(follower, frame, legs)));
+                for (int i = 0; i < keys.size(); i++) {
+                    int frame = keys.get(i);
+                    if (i > 0) {
+                        found.putAll(follower.advance(keys.get(i - 1), frame));
+                    }
+                    boolean start = i == 0;
+                    List<Integer> beginning = legs.stream()
+                            .filter(number -> leg(number).from() == frame
+                                    || (start && leg(number).from() < frame == forward))
+                            .toList();
+                    found.computeIfAbsent(frame, none -> new TreeMap<>())
+                            .putAll(begin(follower, beginning, frame, part));
+                }
             }
         }
         return IntStream.range(part.first(), part.end())
-                .mapToObj(frame -> CODEC.encode(Optional.ofNullable(found.get(frame))
-                        .map(objects -> new FrameObjects(frame, width, height, objects))))
+                .mapToObj(frame ->
+                        CODEC.encode(Optional.ofNullable(found.get(frame)).map(objects -> numbered(frame, objects))))
                 .toList();
     }
 
-    /** The masks of a key frame, each with the number of its leg as its identity. */
-    private List<FrameObject> step(PromptFollower follower, int frame, List<Integer> legs) {
-        legs.stream()
-                .filter(number ->
-                        frame < leg(number).first() || frame >= leg(number).end())
-                .forEach(follower::end);
-        Map<Integer, FrameObject> seen = follower.next(frame);
+    /** Returns the masks that points have got in this frame. */
+    private Map<Integer, FrameObject> begin(PromptFollower follower, List<Integer> legs, int frame, FrameRange part) {
         Map<Integer, PromptFollower.Seed> seeds = new TreeMap<>();
-        legs.stream().filter(number -> leg(number).from() == frame).forEach(number -> seeds.put(number, seed(number)));
-        follower.share(
+        legs.forEach(number -> seeds.put(number, seed(number)));
+        // Objects whose masks are of one frame share its crops.
+        Stream.concat(seeds.values().stream(), legs.stream().flatMap(number -> Stream.ofNullable(recent.get(number))))
+                .collect(Collectors.groupingBy(
+                        PromptFollower.Seed::frame,
+                        TreeMap::new,
+                        Collectors.mapping(seed -> seed.object().mask().box(), Collectors.toList())))
+                .forEach(follower::share);
+        Map<Integer, FrameObject> masks = new TreeMap<>();
+        seeds.forEach((number, seed) -> follower.begin(
+                        number,
+                        seed,
+                        new FrameRange(leg(number).first(), leg(number).end()),
+                        Optional.ofNullable(recent.get(number)),
+                        missed(number, part))
+                .filter(mask -> seed.frame() == frame && !seed.points().isEmpty())
+                .ifPresent(mask -> masks.put(number, mask)));
+        return masks;
+    }
+
+    /** Each object has the number of its leg as its identity. */
+    private FrameObjects numbered(int frame, Map<Integer, FrameObject> objects) {
+        return new FrameObjects(
                 frame,
-                seeds.values().stream().map(seed -> seed.object().mask().box()).toList());
-        seeds.forEach((number, seed) -> follower.begin(number, seed, Optional.empty(), 0)
-                .filter(mask -> !seed.points().isEmpty())
-                .ifPresent(mask -> seen.put(number, mask)));
-        return seen.entrySet().stream()
-                .map(one -> one.getValue().with(new Identity(0, one.getKey(), true), null, null))
-                .toList();
+                width,
+                height,
+                objects.entrySet().stream()
+                        .map(one -> one.getValue().with(new Identity(0, one.getKey(), true), null, null))
+                        .toList());
     }
 
     private ViewPrompts.Prompt prompt(int number) {

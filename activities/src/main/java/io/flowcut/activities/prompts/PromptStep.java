@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** The objects of the key frames of a whole video, from its prompts: as they were given, as boxes that flow carried, or as masks that SAM followed. */
 public final class PromptStep {
     /** To be raised whenever the same prompts and frames give other objects. */
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     private final VideoInfo video;
     private final Tools tools;
@@ -96,10 +96,12 @@ public final class PromptStep {
                     List<byte[]> records = new ArrayList<>();
                     for (int frame = chunk.first(); frame < chunk.end(); frame++) {
                         List<FrameObject> objects = objects(prompts.at(frame), carried.at(frame), followed.at(frame));
+                        boolean partial = !schedule.keyFrames().get(frame);
                         records.add(codec.encode(
-                                schedule.keyFrames().get(frame)
-                                        ? Optional.of(new FrameObjects(frame, worked.width(), worked.height(), objects))
-                                        : Optional.empty()));
+                                partial && objects.isEmpty()
+                                        ? Optional.empty()
+                                        : Optional.of(new FrameObjects(
+                                                frame, worked.width(), worked.height(), objects, partial))));
                     }
                     store.write(keyOfChunk.apply(chunk).hex(), out -> {
                         for (byte[] record : records) {

@@ -28,10 +28,10 @@ final class Schedule {
     /** Objects of a frame up to which masks are followed even then. */
     private static final int FEW = 3;
 
-    /** Key frames a second for boxes, and for objects that are followed. */
+    /** Key frames a second for boxes, and for objects that are followed, of which the fast ones get further frames between. */
     private static final double BOX_RATE = 7;
 
-    private static final double FOLLOW_RATE = 12;
+    private static final double FOLLOW_RATE = 6;
 
     private final ViewPrompts prompts;
     private final IntToDoubleFunction seconds;

@@ -152,7 +152,8 @@ public final class View {
                         frame.height(),
                         frame.objects().stream()
                                 .filter(one -> !one.mask().liesMostlyIn(pixels))
-                                .toList()))
+                                .toList(),
+                        frame.partial()))
                 .orElse(frame);
     }
 

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.activities.dataset.PalettePng;
 import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.testing.S3Server;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -324,5 +328,24 @@ class PromptReaderTest {
                         .isTrue();
             }
         });
+    }
+
+    @Test
+    void labelsInS3AreReadAndTheirFaultsAreNamedByTheirKeys() throws Exception {
+        try (S3Server server = new S3Server(folder.resolve("s3"));
+                Storage storage =
+                        new Storage(server.options(folder.resolve("store").toString(), folder.resolve("cache")))) {
+            Path file = server.file("mot/gate/gt/gt.txt");
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, MOT);
+            PromptReader reader = new PromptReader(storage, PipelineConfig.DEFAULT, List.of());
+            Function<String, List<VideoSource>> read =
+                    key -> reader.process(List.of(job.video("gate")), Map.of("gate", "s3://" + S3Server.BUCKET + key));
+
+            assertThat(objects(read.apply("/mot").get(0))).isEqualTo(CLEAN);
+            Files.writeString(file, MOT + "1,2,3\n");
+            assertThatThrownBy(() -> read.apply("/mot/gate/gt/gt.txt"))
+                    .hasMessageStartingWith("s3://" + S3Server.BUCKET + "/mot/gate/gt/gt.txt line 4: ");
+        }
     }
 }

@@ -44,7 +44,7 @@ class ScheduleTest {
     void objectsOfTheFirstFrameAloneAreFollowedToTheEndOfItsShot() {
         assertThat(legs(box(0, 4) + box(0, 6), 1 / 24.0, 0, 13))
                 .containsExactly("4 FOLLOW 0 to 12", "6 FOLLOW 0 to 12");
-        assertThat(keyFrames).startsWith("{0, 2, 4, 6, 8, 10, 12, 13");
+        assertThat(keyFrames).startsWith("{0, 4, 8, 12, 13");
     }
 
     @Test

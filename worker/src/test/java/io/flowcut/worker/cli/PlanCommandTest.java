@@ -79,4 +79,17 @@ class PlanCommandTest extends CommandTest {
         assertThat(plan("{}")).isEqualTo(1);
         assertThat(err.toString()).contains("run.json: is not the run.json of a finished labelling run");
     }
+
+    @Test
+    void promptsAddTheirStepAndOnRequestTheDefaultMethod() {
+        assertThat(run("plan", "--set", "prompts.path=boxes", "--set", "prompts.addMissing=true"))
+                .as("%s", err)
+                .isZero();
+
+        assertThat(out.toString().lines())
+                .contains(
+                        "objects are proposed by prompts and motion, with fine masks",
+                        "prompts, on the queue flowcut-gpu",
+                        "crf, on the queue flowcut-gpu");
+    }
 }

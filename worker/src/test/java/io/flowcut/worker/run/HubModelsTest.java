@@ -25,6 +25,10 @@ class HubModelsTest {
     Path folder;
 
     private void add(String model) {
+        add(model, folder);
+    }
+
+    static void add(String model, Path cache) {
         // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
         // cache.
         new HuggingFaceHub(HubOptions.of(System.getenv()))
@@ -33,7 +37,7 @@ class HubModelsTest {
                         "main",
                         List.of("config.json", "preprocessor_config.json", "model.safetensors"),
                         Progress.NONE);
-        Outputs.Run added = Outputs.run(List.of("models", "add", model, "--set", "models.cache=" + folder));
+        Outputs.Run added = Outputs.run(List.of("models", "add", model, "--set", "models.cache=" + cache));
         assertThat(added.exitCode()).as(added.err()).isZero();
     }
 
@@ -120,6 +124,12 @@ class HubModelsTest {
                 .filteredOn(step -> step.get("step").asText().equals("detect"))
                 .singleElement()
                 .satisfies(step -> assertThat(step.get("reused").asInt()).isEqualTo(11));
+
+        Outputs.Run both = detect(video, "--set", "detector.withMotion=true");
+
+        assertThat(both.exitCode()).as(both.err()).isZero();
+        assertThat(both.json().get("labelledBy").asText()).isEqualTo("detector detr-resnet-50 and flowcut");
+        assertThat(both.json().at("/classes/tracks/person").asInt()).isBetween(5, 7);
     }
 
     @Test

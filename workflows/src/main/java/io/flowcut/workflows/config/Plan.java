@@ -241,11 +241,11 @@ public record Plan(PipelineConfig config) {
                 : ofVideo;
     }
 
-    /** Every prompt belongs to a track, however short that is, and prompts say themselves where an object is hidden. */
+    /** Every prompt belongs to a track, however short that is. */
     public MatchingConfig matching(Traits traits) {
         MatchingConfig matching = config.matching();
         return traits.output() == Output.PROMPTS
-                ? new MatchingConfig(1, matching.minIou(), matching.relinkGap(), 1, 0, 0)
+                ? new MatchingConfig(MatchingConfig.DEFAULT.maxGap(), matching.minIou(), matching.relinkGap(), 1, 0, 0)
                 : matching;
     }
 

@@ -1,6 +1,7 @@
 package io.flowcut.activities.instances.sam;
 
 import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.Rle;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,14 +32,29 @@ final class ObjectFollower {
         return missed == 0 ? Optional.of(recent.mask().box()) : Optional.empty();
     }
 
+    /** Looks for it in the next frame, and takes what is found. */
     SamMask next(int frame) {
+        SamMask found = look(frame);
+        take(Optional.of(found).filter(SamMask::isSeen));
+        return found;
+    }
+
+    SamMask look(int frame) {
         Crop crop = expected()
                 .map(box -> search.crops().of(frame, box))
                 .orElseGet(() -> search.crops().whole(frame));
-        SamMask found = search.find(crop, seed, List.of(recent));
-        missed = found.isSeen() ? 0 : missed + 1;
-        recent = found.isSeen() ? found : recent;
-        return found;
+        return search.find(crop, seed, List.of(recent));
+    }
+
+    /** @param found empty where it was not seen */
+    void take(Optional<SamMask> found) {
+        missed = found.isPresent() ? 0 : missed + 1;
+        recent = found.orElse(recent);
+    }
+
+    /** Its mask where it was seen last. */
+    Rle recent() {
+        return recent.mask();
     }
 
     boolean isLost() {

@@ -2,6 +2,7 @@ package io.flowcut.activities.instances.sam;
 
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.BoxedMask;
 import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.runtime.Model;
@@ -9,18 +10,33 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** Follows several objects of a video from their prompts, as a review follows one from its clicks. Objects near each other share SAM's encoder. Not thread-safe. */
 public final class PromptFollower implements AutoCloseable {
     /** Key frames in a row without an object, after which it is not looked for any more. */
     public static final int PATIENCE = ObjectFollower.PATIENCE;
+
+    /** The most steps from one key frame to the next. */
+    public static final int STEPS = 4;
+
+    /** IoU of an object's shapes in two key frames, below which it needs two steps between them, and four. Others are interpolated well. */
+    private static final double CHANGING = 0.65;
+
+    private static final double FAST = 0.45;
+
+    /** IoU from which two objects have found the same thing, so that one of them is hidden. */
+    private static final double SAME = 0.5;
 
     /** Memory for encoded crops. Each serves the objects of one frame, and then their memories for the next one. */
     private static final long KEPT_BYTES = 80L << 20;
@@ -30,7 +46,22 @@ public final class PromptFollower implements AutoCloseable {
     private final Crops crops;
     private final ObjectSearch search;
     private final ClickChoice clicks;
-    private final Map<Integer, ObjectFollower> objects = new TreeMap<>();
+    private final Map<Integer, Followed> objects = new TreeMap<>();
+
+    private static final class Followed {
+        private final ObjectFollower follower;
+
+        /** The frames in which it may be. */
+        private final FrameRange range;
+
+        /** Into how many steps the way to the next key frame is divided. */
+        private int steps = 2;
+
+        Followed(ObjectFollower follower, FrameRange range) {
+            this.follower = follower;
+            this.range = range;
+        }
+    }
 
     /**
      * What says which object is meant, on the grid of the images.
@@ -61,35 +92,91 @@ public final class PromptFollower implements AutoCloseable {
     /**
      * Begins to follow an object, and returns its mask in the frame of its prompt; empty where SAM sees nothing there.
      *
+     * @param range the frames in which it is looked for
      * @param recent where it was seen last, if that was not in this frame
      * @param missed key frames in which it was looked for since
      */
-    public Optional<FrameObject> begin(int number, Seed seed, Optional<Seed> recent, int missed) {
+    public Optional<FrameObject> begin(int number, Seed seed, FrameRange range, Optional<Seed> recent, int missed) {
         return mask(seed).map(first -> {
             objects.put(
                     number,
-                    new ObjectFollower(search, first, recent.flatMap(this::mask).orElse(first), missed));
+                    new Followed(
+                            new ObjectFollower(
+                                    search, first, recent.flatMap(this::mask).orElse(first), missed),
+                            range));
             return object(first);
         });
     }
 
-    public void end(int number) {
-        objects.remove(number);
+    /** The frame after some of the {@link #STEPS} between two key frames; the same ones in both directions. */
+    public static int between(int from, int to, int step) {
+        return (int) Math.round(from + (to - from) * (double) step / STEPS);
     }
 
-    /** The objects that are seen in the next key frame, by their numbers. */
-    public Map<Integer, FrameObject> next(int frame) {
-        objects.values().removeIf(ObjectFollower::isLost);
+    /**
+     * Goes from one key frame to the next. Objects whose shape changes fast are also looked for in frames between them.
+     *
+     * @return by frame, the objects that are seen in it, by their numbers
+     */
+    public Map<Integer, Map<Integer, FrameObject>> advance(int from, int to) {
+        objects.values().removeIf(object -> object.follower.isLost());
+        Map<Followed, Rle> before = new HashMap<>();
+        objects.values().forEach(object -> before.put(object, object.follower.recent()));
+        Map<Integer, Map<Integer, Followed>> due =
+                new TreeMap<>(from < to ? Comparator.<Integer>naturalOrder() : Comparator.<Integer>reverseOrder());
+        objects.forEach((number, object) -> IntStream.rangeClosed(1, object.steps)
+                .map(step -> between(from, to, step * STEPS / object.steps))
+                .filter(frame -> frame != from && object.range.first() <= frame && frame < object.range.end())
+                .forEach(frame ->
+                        due.computeIfAbsent(frame, none -> new TreeMap<>()).put(number, object)));
+        Map<Integer, Map<Integer, FrameObject>> seen = new TreeMap<>();
+        due.forEach((frame, some) -> seen.put(frame, look(frame, some)));
+        before.forEach((object, mask) -> {
+            double alike = object.follower.expected().isEmpty() ? 1 : shapeIou(mask, object.follower.recent());
+            object.steps = alike < FAST ? STEPS : alike < CHANGING ? 2 : 1;
+        });
+        return seen;
+    }
+
+    private Map<Integer, FrameObject> look(int frame, Map<Integer, Followed> some) {
         crops.share(
                 frame,
-                objects.values().stream()
-                        .flatMap(object -> object.expected().stream())
+                some.values().stream()
+                        .flatMap(object -> object.follower.expected().stream())
                         .toList());
+        Map<Integer, SamMask> found = new TreeMap<>();
+        Map<Integer, Double> steady = new HashMap<>();
+        some.forEach((number, object) -> {
+            SamMask mask = object.follower.look(frame);
+            found.put(number, mask);
+            steady.put(
+                    number,
+                    object.follower.expected().isEmpty() ? 0 : mask.mask().iou(object.follower.recent()));
+        });
+        // SAM takes a neighbour for an object that is hidden. The one that has changed least is the true one.
         Map<Integer, FrameObject> seen = new TreeMap<>();
-        objects.forEach((number, object) -> Optional.of(object.next(frame))
-                .filter(SamMask::isSeen)
-                .ifPresent(mask -> seen.put(number, object(mask))));
+        some.keySet().stream()
+                .sorted(Comparator.comparing(steady::get).reversed())
+                .forEachOrdered(number -> {
+                    Optional<SamMask> own = Optional.ofNullable(found.get(number))
+                            .filter(mask -> mask.isSeen()
+                                    && seen.values().stream()
+                                            .allMatch(other -> other.mask().iou(mask.mask()) < SAME));
+                    Objects.requireNonNull(some.get(number)).follower.take(own);
+                    own.ifPresent(mask -> seen.put(number, object(mask)));
+                });
         return seen;
+    }
+
+    /** With the centres of their boxes on each other. */
+    private static double shapeIou(Rle one, Rle other) {
+        Box from = one.box();
+        Box to = other.box();
+        return BoxedMask.of(one)
+                .moved(
+                        (to.left() + to.right() - from.left() - from.right()) / 2.0,
+                        (to.top() + to.bottom() - from.top() - from.bottom()) / 2.0)
+                .iou(BoxedMask.of(other));
     }
 
     private static FrameObject object(SamMask mask) {
@@ -98,6 +185,10 @@ public final class PromptFollower implements AutoCloseable {
     }
 
     private Optional<SamMask> mask(Seed seed) {
+        if (seed.object().mask().area() == 0) {
+            // It is too small for the size of the images.
+            return Optional.empty();
+        }
         if (!seed.points().isEmpty()) {
             return clicks.first(seed.frame(), seed.points(), Optional.empty(), 0)
                     .map(mask -> clicks.isRough(mask) ? clicks.closer(mask, seed.points()) : mask);
