@@ -15,8 +15,8 @@ import java.util.Optional;
  * suits what moves as a whole. Arms and legs do not, so the distances are also read where the flow of each pixel leads.
  */
 final class MaskBlend {
-    /** What the flow counts beside the boxes. */
-    private static final double WARPED = Double.parseDouble(System.getProperty("warped", "0.7"));
+    /** The share of the flow. More suits large limbs, and less suits objects that are smaller than its cells. */
+    private static final double WARPED = 0.7;
 
     /** Share of the box by which the flow may carry a part beyond it. */
     private static final double MARGIN = 0.15;

@@ -75,7 +75,7 @@ public final class VideoMatching {
         Sha256 masks = new Sha256();
         sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
         String key = StepKey.of(STEP, VERSION)
-                .input(masks.hex() + System.getProperty("warped", ""))
+                .input(masks.hex())
                 .input(video.source().videoId())
                 .config(config)
                 .hex();

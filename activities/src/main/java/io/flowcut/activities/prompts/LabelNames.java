@@ -23,7 +23,7 @@ final class LabelNames {
     private static final Pattern ENDINGS = Pattern.compile("(?i)(\\.(jpe?g|png|bmp|webp|tiff?|txt|csv|tsv|xml|zip))+$");
     private static final Pattern VIDEO_ENDING =
             Pattern.compile("(?i)[._](mp4|m4v|mov|avi|mkv|webm|mts|m2ts|mpe?g|wmv)$");
-    private static final Pattern FRAME = Pattern.compile("(?i)[-_. ]*(frame|image|img|f)?[-_. ]*\\d+$");
+    private static final Pattern FRAME = Pattern.compile("(?i)((^|[-_. ]+)(frame|image|img|f))?[-_. ]*\\d+$");
 
     /** Stands for a name that several videos have. */
     private static final List<Integer> SEVERAL = List.of();

@@ -203,7 +203,7 @@ public final class PromptReader {
         if (wanted.isEmpty() || known.isEmpty()) {
             return known.stream().collect(Collectors.toMap(name -> name, name -> name));
         }
-        if (config.plan().proposers().size() == 1) {
+        if (!config.prompts().addMissing() && !config.detector().named()) {
             DetectorClasses.unknown(wanted, known, place.toString()).ifPresent(cause -> {
                 throw new FlowCutException(ErrorType.CONFIG, "classes.names: " + cause);
             });

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PromptReaderTest {
     private static final String MOT = "1,3,11,7,20,12,1,3,1\n11,3,21,7,20,12,1,3,1\n11,5,61,31,20,30,1,1,1\n";
@@ -348,4 +349,12 @@ class PromptReaderTest {
                     .hasMessageStartingWith("s3://" + S3Server.BUCKET + "/mot/gate/gt/gt.txt line 4: ");
         }
     }
+
+@ParameterizedTest
+@ValueSource(strings = {"golf_0", "golf0", "Golf-frame-000", "golf.mp4_f0", "golf/0", "golf/labels/img_0", "golf_stilla"})
+void theNameOfAnImageTellsItsVideo(String name) {
+job.file("yolo/" + name + ".txt", "0 0.25 0.2 0.25 0.2\n");
+
+assertThat(objects(job.read("yolo", "auto", "", List.of(), job.video("golf_2"), job.video("golf")).get(1))).containsExactly("0: 0 class-0 10,6 20x12");
+}
 }
