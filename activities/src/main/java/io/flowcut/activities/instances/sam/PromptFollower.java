@@ -190,8 +190,8 @@ public final class PromptFollower implements AutoCloseable {
             return Optional.empty();
         }
         if (!seed.points().isEmpty()) {
-            return clicks.first(seed.frame(), seed.points(), Optional.empty(), 0)
-                    .map(mask -> clicks.isRough(mask) ? clicks.closer(mask, seed.points()) : mask);
+            return clicks.first(seed.frame(), seed.points(), List.of(), Optional.empty(), 0)
+                    .map(mask -> clicks.isRough(mask) ? clicks.closer(mask, seed.points(), List.of()) : mask);
         }
         Rle given = seed.object().mask();
         Box box = given.box();
