@@ -16,20 +16,23 @@ import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** The objects of each key frame, with a mask at the size of the video and an embedding. Masks may overlap: tracking decides. */
 public final class DetectionMasksStep implements FrameStep<DetectionMasksStep.Input> {
     /** To be raised whenever the same detections and frames give other masks or embeddings. */
     private static final int VERSION = 1;
 
-    /** Share of a box by which its mask may reach beyond it: of a detection, and of a prompt, which flow may have carried from another frame. */
+    /** Share of a box by which its mask may reach beyond it: of a detection, and of a prompt that was carried from another frame. */
     private static final double DETECTED_MARGIN = 0.05;
 
-    private static final double PROMPTED_MARGIN = 0.15;
+    private static final double CARRIED_MARGIN = 0.15;
+
+    /** The score of a box that a person gave; a carried one has less. */
+    public static final double GIVEN_BOX = 0.9;
 
     private final VideoInfo video;
 
@@ -108,30 +111,31 @@ public final class DetectionMasksStep implements FrameStep<DetectionMasksStep.In
         return described;
     }
 
-    /** SAM sees each box in the smallest view that has it. Masks stay as they are. */
+    /** Masks stay as they are. SAM sees each detection in the smallest tile that has it. */
     private List<Rle> segment(RgbImage image, List<FrameObject> objects) {
-        Tiles views = new Tiles(image, tiles);
-        List<Box> boxes = objects.stream().map(object -> object.mask().box()).toList();
-        Rle[] masks = objects.stream().map(FrameObject::mask).toArray(Rle[]::new);
-        double margin = objects.get(0).identity() == null ? DETECTED_MARGIN : PROMPTED_MARGIN;
-        IntStream.range(0, boxes.size())
-                .filter(i -> objects.get(i).boxOnly())
-                .boxed()
-                .collect(Collectors.groupingBy(i -> views.viewOf(boxes.get(i))))
-                .forEach((view, members) -> {
-                    List<Rle> found = sam.orElseThrow()
-                            .process(
-                                    views.crop(view),
-                                    members.stream()
-                                            .map(i -> boxes.get(i).moved(-view.left(), -view.top()))
-                                            .toList(),
-                                    margin);
-                    for (int i = 0; i < found.size(); i++) {
-                        masks[members.get(i)] =
-                                found.get(i).placed(view.left(), view.top(), image.width(), image.height());
-                    }
-                });
-        return List.of(masks);
+        List<BoxSegmenter.Boxed> boxes = objects.stream()
+                .filter(FrameObject::boxOnly)
+                .map(DetectionMasksStep::boxed)
+                .toList();
+        Iterator<Rle> masks = boxes.isEmpty()
+                ? Collections.emptyIterator()
+                : (objects.get(0).identity() == null
+                                ? sam.orElseThrow().ofDetections(image, boxes, new Tiles(image, tiles)::viewOf)
+                                : sam.orElseThrow().ofObjects(image, boxes))
+                        .iterator();
+        List<Rle> all = new ArrayList<>();
+        objects.forEach(object -> all.add(object.boxOnly() ? masks.next() : object.mask()));
+        return all;
+    }
+
+    /** Only prompts have identities here. The mask of a box that a person gave stays inside it. */
+    private static BoxSegmenter.Boxed boxed(FrameObject object) {
+        Box box = object.mask().box();
+        return new BoxSegmenter.Boxed(
+                box,
+                object.identity() == null
+                        ? box.grown(DETECTED_MARGIN)
+                        : object.score() < GIVEN_BOX ? box.grown(CARRIED_MARGIN) : box);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.FlowPath;
 import io.flowcut.activities.matching.VideoMotion;
+import io.flowcut.activities.motion.CameraMotion.Homography;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -21,10 +22,9 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** The boxes of objects in the frames near their prompts. A box follows the flow of its middle, which is surest to show the object. Not thread-safe. */
+/** The boxes of objects in the frames near their prompts. Between two prompts a box goes straight, apart from the motion of the camera;
+ * flow does worse there, since it follows what passes in front. Beyond a prompt, it follows the flow of its middle. Not thread-safe. */
 final class CarriedBoxes {
-    /** Lower than that of a box that a person gave. */
-    private static final double SCORE = 0.75;
 
     private final ViewPrompts prompts;
     private final VideoMotion motions;
@@ -69,21 +69,46 @@ final class CarriedBoxes {
         int height = object.mask().height();
         Box from = object.mask().box();
         Box to = between ? promptAt.apply(leg.end()).mask().box() : from;
-        double[][] away = FlowPath.of(middle(from), motion, width, leg.isForward());
-        double[][] back = between ? FlowPath.of(middle(to), motion, width, false) : away;
+        double[][] path =
+                between ? shake(from, motion, width) : FlowPath.of(middle(from), motion, width, leg.isForward());
         for (int frame = leg.first(); frame < leg.end(); frame++) {
             int step = frame - leg.first();
             double share = between ? (double) step / (motion.size() - 1) : 0;
             Box box = from.towards(to, share)
-                    .moved((int) Math.round((1 - share) * away[step][0] + share * back[step][0]), (int)
-                            Math.round((1 - share) * away[step][1] + share * back[step][1]))
+                    .moved((int) Math.round(path[step][0]), (int) Math.round(path[step][1]))
                     .within(new Box(0, 0, width, height));
             if (frame != leg.from() && keyFrames.get(frame) && box.area() > 0) {
                 boxes.computeIfAbsent(frame, none -> new ArrayList<>())
-                        .add(FrameObject.ofBox(box, width, height, SCORE)
+                        .add(FrameObject.ofBox(box, width, height, ViewPrompts.ROUGH_BOX)
                                 .with(object.identity(), object.category(), null));
             }
         }
+    }
+
+    /** For each frame, how far the camera takes a box off the straight line between the first frame and the last. */
+    private static double[][] shake(Box box, List<Motion> motion, int width) {
+        double scale = motion.get(0)
+                .flow()
+                .forward()
+                .map(flow -> (double) flow.width() / width)
+                .orElse(1.0);
+        int last = motion.size() - 1;
+        double[][] centres = new double[last + 1][];
+        centres[0] = new double[] {scale * (box.left() + box.width() / 2.0), scale * (box.top() + box.height() / 2.0)};
+        for (int i = 0; i < last; i++) {
+            Homography camera = motion.get(i).camera();
+            centres[i + 1] =
+                    new double[] {camera.x(centres[i][0], centres[i][1]), camera.y(centres[i][0], centres[i][1])};
+        }
+        double[][] off = new double[last + 1][2];
+        for (int i = 0; i <= last; i++) {
+            for (int axis = 0; axis < 2; axis++) {
+                off[i][axis] =
+                        (centres[i][axis] - centres[0][axis] - (centres[last][axis] - centres[0][axis]) * i / last)
+                                / scale;
+            }
+        }
+        return off;
     }
 
     private List<Motion> motion(int first, int end) {

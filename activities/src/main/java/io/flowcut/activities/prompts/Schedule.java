@@ -15,7 +15,7 @@ import java.util.function.IntToDoubleFunction;
  * Decides how each object gets from its prompts into the frames that have none, and which frames are key frames.
  *
  * <ul>
- *   <li>Between prompts that are near in time, flow carries its box, and all boxes of a key frame share one pass of SAM's encoder.
+ *   <li>Between prompts that are near in time, its box is interpolated, and the boxes of a key frame share one pass of SAM's encoder.
  *   <li>Further away, and from masks or points of a few objects, SAM follows it by its memory. That is better, and costs time for each object.
  * </ul>
  *

@@ -1,5 +1,6 @@
 package io.flowcut.activities.prompts;
 
+import io.flowcut.activities.detection.DetectionMasksStep;
 import io.flowcut.activities.instances.sam.Click;
 import io.flowcut.activities.mask.ColourHistogram;
 import io.flowcut.activities.mask.FrameObject;
@@ -17,10 +18,8 @@ import java.util.TreeMap;
 
 /** The labels of a video in the frames and pixels of its view. */
 final class ViewPrompts {
-    /** A mask or a box that a person gave; only a mask is sure to be right. */
-    private static final double MASK_SCORE = 1;
-
-    private static final double BOX_SCORE = 0.9;
+    /** Of a box in a frame that --fps leaves out, and of one that is carried. */
+    static final double ROUGH_BOX = 0.75;
 
     private final VideoPrompts prompts;
     private final View view;
@@ -77,8 +76,9 @@ final class ViewPrompts {
         Integer whole = frames.get(frame);
         List<Prompt> all = new ArrayList<>();
         for (VideoPrompts.Given given : whole == null ? List.<VideoPrompts.Given>of() : prompts.at(whole)) {
-            // The mask of a frame that --fps leaves out only tells roughly where the object is in this one.
-            boolean exact = given.isMask() && view.labelled().contains(Objects.requireNonNull(whole));
+            // A label of a frame that --fps leaves out only tells roughly where the object is in this one.
+            boolean own = view.labelled().contains(Objects.requireNonNull(whole));
+            boolean exact = own && given.isMask();
             Area region = view.region();
             List<Click> points = new ArrayList<>();
             for (double[] some : given.points()) {
@@ -95,7 +95,7 @@ final class ViewPrompts {
                     new FrameObject(
                             view.inView(given.pixels()).resized(worked.width(), worked.height()),
                             !exact,
-                            exact ? MASK_SCORE : BOX_SCORE,
+                            exact ? 1 : own ? DetectionMasksStep.GIVEN_BOX : ROUGH_BOX,
                             ColourHistogram.NONE,
                             given.id() > 0 ? Identity.given(given.id()) : new Identity(frame, all.size(), true),
                             given.category(),

@@ -13,10 +13,13 @@ import io.flowcut.activities.models.sam2.ImageEmbedding;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.motion.BilinearSampler;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** Lets SAM 2.1 give boxes their masks. All boxes of an image share one pass of its encoder. Thread-safe. */
+/** Lets SAM 2.1 give boxes their masks. The boxes of one view of an image share a pass of its encoder. Thread-safe. */
 public final class BoxSegmenter implements AutoCloseable {
 
     private final Model<Sam> model;
@@ -32,38 +35,90 @@ public final class BoxSegmenter implements AutoCloseable {
         return model;
     }
 
-    /**
-     * The mask of each box on the grid of the image; it may be empty.
-     *
-     * @param margin share of a box by which its mask may reach beyond it
-     */
-    public List<Rle> process(RgbImage image, List<Box> boxes, double margin) {
-        int side = model.run("loading", Sam::sceneSide);
-        Tensor stretched = tensors.of(List.of(image), side, side);
-        ImageEmbedding seen = model.run("an image", sam -> sam.see(stretched));
-        float across = (float) side / image.width();
-        float down = (float) side / image.height();
-        List<Rle> masks = new ArrayList<>();
-        for (Box box : boxes) {
-            Prompt prompt =
-                    Prompt.box(box.left() * across, box.top() * down, box.right() * across, box.bottom() * down);
-            float[] logits =
-                    model.run("an image", sam -> sam.segment(seen, prompt)).logits();
-            masks.add(mask(logits, side / 4, box.grown(margin), image));
+    /** @param reach the pixels that its mask may have */
+    public record Boxed(Box box, Box reach) {}
+
+    /** The logit of each pixel of a box. */
+    private record Logits(Box box, float[] values) {
+        int index(int i, int width) {
+            return (box.top() + i / box.width()) * width + box.left() + i % box.width();
         }
-        return masks;
     }
 
-    private static Rle mask(float[] logits, int side, Box reach, RgbImage image) {
-        Box box = reach.within(new Box(0, 0, image.width(), image.height()));
-        BinaryMask inside = BinaryMask.empty(box.width(), box.height());
+    /**
+     * The mask of each detection on the grid of the image. Masks may be empty, and may overlap, since two detections may be one object.
+     *
+     * @param views the part of the image in which a box is seen
+     */
+    public List<Rle> ofDetections(RgbImage image, List<Boxed> boxes, UnaryOperator<Box> views) {
+        return logits(image, boxes, views).stream()
+                .map(one -> mask(one, i -> one.values()[i] > 0, image))
+                .toList();
+    }
+
+    /**
+     * The same for boxes that are known to be different objects. A pixel goes to the one that is surest of it: the box
+     * of a hidden object also holds a part of the one in front.
+     */
+    public List<Rle> ofObjects(RgbImage image, List<Boxed> boxes) {
+        List<Logits> all = logits(image, boxes, box -> new Box(0, 0, image.width(), image.height()));
+        float[] best = new float[image.width() * image.height()];
+        for (Logits one : all) {
+            for (int i = 0; i < one.values().length; i++) {
+                int pixel = one.index(i, image.width());
+                best[pixel] = Math.max(best[pixel], one.values()[i]);
+            }
+        }
+        return all.stream()
+                .map(one -> mask(
+                        one, i -> one.values()[i] > 0 && one.values()[i] == best[one.index(i, image.width())], image))
+                .toList();
+    }
+
+    private List<Logits> logits(RgbImage image, List<Boxed> boxes, UnaryOperator<Box> views) {
+        int side = model.run("loading", Sam::sceneSide);
+        Logits[] all = new Logits[boxes.size()];
+        IntStream.range(0, boxes.size())
+                .boxed()
+                .collect(Collectors.groupingBy(i -> views.apply(boxes.get(i).box())))
+                .forEach((view, members) -> {
+                    Tensor stretched = tensors.of(List.of(image.cut(view)), side, side);
+                    ImageEmbedding seen = model.run("an image", sam -> sam.see(stretched));
+                    float across = (float) side / view.width();
+                    float down = (float) side / view.height();
+                    for (int member : members) {
+                        Box box = boxes.get(member).box().moved(-view.left(), -view.top());
+                        Prompt prompt = Prompt.box(
+                                box.left() * across, box.top() * down, box.right() * across, box.bottom() * down);
+                        float[] logits = model.run("an image", sam -> sam.segment(seen, prompt))
+                                .logits();
+                        all[member] = inPixels(
+                                logits,
+                                side / 4,
+                                view,
+                                boxes.get(member).reach().within(view));
+                    }
+                });
+        return List.of(all);
+    }
+
+    private static Logits inPixels(float[] logits, int side, Box view, Box box) {
+        float[] values = new float[(int) box.area()];
         BilinearSampler sampler = new BilinearSampler(side, side);
         for (int y = box.top(), i = 0; y < box.bottom(); y++) {
             for (int x = box.left(); x < box.right(); x++, i++) {
-                sampler.moveTo((x + 0.5f) * side / image.width() - 0.5f, (y + 0.5f) * side / image.height() - 0.5f);
-                inside.pixels()[i] = (byte) (sampler.value(logits, 1, 0) > 0 ? 1 : 0);
+                sampler.moveTo(
+                        (x - view.left() + 0.5f) * side / view.width() - 0.5f,
+                        (y - view.top() + 0.5f) * side / view.height() - 0.5f);
+                values[i] = sampler.value(logits, 1, 0);
             }
         }
+        return new Logits(box, values);
+    }
+
+    private static Rle mask(Logits logits, IntPredicate has, RgbImage image) {
+        Box box = logits.box();
+        BinaryMask inside = BinaryMask.where(box.width(), box.height(), new Box(0, 0, box.width(), box.height()), has);
         Specks.remove(inside);
         Specks.forPinholes(inside, pixel -> inside.pixels()[pixel] = 1);
         return new BoxedMask(box, inside).inFrame(image.width(), image.height());

@@ -7,7 +7,7 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -91,18 +91,37 @@ final class ClickChoice {
     /** A mask that is known, as if SAM had drawn it. What the object is as a whole comes from SAM's answer that is most like it. */
     SamMask given(int frame, Rle mask) {
         Crop crop = crops.of(frame, mask.box());
-        Rle small = within(crop, mask);
-        Box box = small.box();
-        Prompt prompt = Prompt.box(4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom());
-        Proposal alike = segmenter.propose(crop, prompt).stream()
-                .map(proposal -> answer(proposal, List.of()))
-                .max(Comparator.comparingDouble(answer -> answer.mask().iou(small)))
-                .orElseThrow()
-                .proposal();
-        float[] logits = new float[alike.logits().length];
-        Arrays.fill(logits, -SamMask.SUREST);
-        small.forEachPixel(pixel -> logits[pixel] = SamMask.SUREST);
-        return crops.mask(crop, new Proposal(logits, 1, SamMask.SUREST, alike.pointer()));
+        Proposal alike = Collections.max(
+                inBox(crop, mask.box()),
+                Comparator.comparingDouble(
+                        answer -> crops.mask(crop, answer).mask().iou(mask)));
+        return crops.mask(crop, new Proposal(logits(mask, crop), 1, 1, alike.pointer()));
+    }
+
+    /** What a box of the frame may mean. */
+    List<Proposal> inBox(Crop crop, Box box) {
+        float across = 4f * segmenter.logits() / crop.box().width();
+        float down = 4f * segmenter.logits() / crop.box().height();
+        Box in = box.moved(-crop.box().left(), -crop.box().top());
+        return segmenter.propose(
+                crop, Prompt.box(in.left() * across, in.top() * down, in.right() * across, in.bottom() * down));
+    }
+
+    /** From the share of each cell that a mask covers. A little less than half is enough, so that thin parts stay. */
+    private float[] logits(Rle mask, Crop crop) {
+        int side = segmenter.logits();
+        byte[] fine = Rle.encode(mask.decode().cut(crop.box()))
+                .resized(4 * side, 4 * side)
+                .decode()
+                .pixels();
+        float[] logits = new float[side * side];
+        for (int i = 0; i < fine.length; i++) {
+            logits[i / (4 * side) / 4 * side + i % (4 * side) / 4] += fine[i] / 16f;
+        }
+        for (int i = 0; i < logits.length; i++) {
+            logits[i] = SamMask.SUREST * (2 * logits[i] - 0.9f);
+        }
+        return logits;
     }
 
     private Optional<SamMask> mask(Crop crop, Answer answer) {

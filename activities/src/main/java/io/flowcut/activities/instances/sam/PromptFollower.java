@@ -7,11 +7,8 @@ import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.models.sam2.Prompt;
-import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.workflows.video.FrameRange;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +39,7 @@ public final class PromptFollower implements AutoCloseable {
     private static final long KEPT_BYTES = 80L << 20;
 
     private final Model<Sam> model;
-    private final Segmenter segmenter;
+
     private final Crops crops;
     private final ObjectSearch search;
     private final ClickChoice clicks;
@@ -78,7 +75,7 @@ public final class PromptFollower implements AutoCloseable {
     public PromptFollower(
             ModelRuntime runtime, String name, IntFunction<RgbImage> frames, int width, int height, Runnable alive) {
         model = SamSegmenter.open(runtime, name);
-        segmenter = new SamSegmenter(model, Sam::fastSide, frames, KEPT_BYTES, alive);
+        Segmenter segmenter = new SamSegmenter(model, Sam::fastSide, frames, KEPT_BYTES, alive);
         crops = new Crops(width, height);
         search = new ObjectSearch(segmenter, crops);
         clicks = new ClickChoice(segmenter, crops, width, height);
@@ -193,45 +190,16 @@ public final class PromptFollower implements AutoCloseable {
             return clicks.first(seed.frame(), seed.points(), List.of(), Optional.empty(), 0)
                     .map(mask -> clicks.isRough(mask) ? clicks.closer(mask, seed.points(), List.of()) : mask);
         }
-        Rle given = seed.object().mask();
-        Box box = given.box();
+        if (!seed.object().boxOnly()) {
+            return Optional.of(clicks.given(seed.frame(), seed.object().mask())).filter(SamMask::isSeen);
+        }
+        Box box = seed.object().mask().box();
         Crop crop = crops.of(seed.frame(), box);
-        float across = 4f * segmenter.logits() / crop.box().width();
-        float down = 4f * segmenter.logits() / crop.box().height();
-        Box in = box.moved(-crop.box().left(), -crop.box().top());
-        List<Proposal> answers = segmenter.propose(
-                crop, Prompt.box(in.left() * across, in.top() * down, in.right() * across, in.bottom() * down));
-        if (seed.object().boxOnly()) {
-            return answers.stream()
-                    .map(answer -> crops.mask(crop, answer))
-                    .filter(SamMask::isSeen)
-                    .max(Comparator.comparingDouble(
-                            mask -> mask.proposal().score() * mask.mask().box().iou(box)));
-        }
-        // SAM remembers the given mask. Its own answer that is most like it tells what kind of object that is.
-        Proposal nearest = Collections.max(
-                answers,
-                Comparator.comparingDouble(
-                        answer -> crops.mask(crop, answer).mask().iou(given)));
-        return Optional.of(crops.mask(crop, new Proposal(logits(given, crop), 1, 1, nearest.pointer())))
-                .filter(SamMask::isSeen);
-    }
-
-    /** From the share of each cell that a mask covers. A little less than half is enough, so that thin parts stay. */
-    private float[] logits(Rle mask, Crop crop) {
-        int side = segmenter.logits();
-        byte[] fine = Rle.encode(mask.decode().cut(crop.box()))
-                .resized(4 * side, 4 * side)
-                .decode()
-                .pixels();
-        float[] logits = new float[side * side];
-        for (int i = 0; i < fine.length; i++) {
-            logits[i / (4 * side) / 4 * side + i % (4 * side) / 4] += fine[i] / 16f;
-        }
-        for (int i = 0; i < logits.length; i++) {
-            logits[i] = SamMask.SUREST * (2 * logits[i] - 0.9f);
-        }
-        return logits;
+        return clicks.inBox(crop, box).stream()
+                .map(answer -> crops.mask(crop, answer))
+                .filter(SamMask::isSeen)
+                .max(Comparator.comparingDouble(
+                        mask -> mask.proposal().score() * mask.mask().box().iou(box)));
     }
 
     @Override
