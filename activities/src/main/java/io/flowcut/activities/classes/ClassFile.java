@@ -105,9 +105,23 @@ public final class ClassFile {
 
     /** The classes of a list such as {@code person,car}, or of the file that it names. */
     public static List<Definition> of(FileSystem files, String names) {
-        return ClassesConfig.isFile(names) || new File(names).isFile()
-                ? read(files, names)
-                : definitions(ClassNames.split(names));
+        return isFile(names) ? read(files, names) : definitions(ClassNames.split(names));
+    }
+
+    /** The same as the names of a network's outputs, of which several may have one name, such as "N/A" for the gaps in COCO's numbers. */
+    public static List<String> numbered(FileSystem files, String names) {
+        List<String> all = isFile(names) ? names(files, names) : ClassNames.split(names);
+        ClassNames.check(
+                all.stream()
+                        .distinct()
+                        .filter(name -> !name.equals(ClassNames.NONE))
+                        .toList(),
+                names);
+        return all;
+    }
+
+    private static boolean isFile(String names) {
+        return ClassesConfig.isFile(names) || new File(names).isFile();
     }
 
     /** @throws FlowCutException of type BadInput when there is no such file */

@@ -1,6 +1,5 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
@@ -115,11 +114,7 @@ final class ModelsAddCommand extends BaseCommand {
     }
 
     private List<String> classNames(AnyFiles files) {
-        return classes == null
-                ? List.of()
-                : ClassFile.of(files, classes).stream()
-                        .map(ClassDefinitions.Definition::name)
-                        .toList();
+        return classes == null ? List.of() : ClassFile.numbered(files, classes);
     }
 
     private void print(Added added) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.classes.ClassFile;
+import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
@@ -139,5 +140,11 @@ class ClassFileTest {
         assertThatThrownBy(() ->
                         ConfigLoader.ofRequest(Map.of("classes.names", List.of("car, red")), PipelineConfig.DEFAULT))
                 .hasMessageContaining("have no comma");
+    }
+
+    @Test
+    void theOutputsOfANetworkMayShareAName() {
+        assertThat(ClassFile.numbered(new DiskFiles(false), "N/A,person,N/A,car"))
+                .containsExactly("N/A", "person", "N/A", "car");
     }
 }

@@ -50,7 +50,10 @@ public class PayloadTypesTest {
     private static final String RELEASED = "released-payloads.txt";
 
     /** Added fields outside of {@link Strict} records: a worker that ignores one still computes what was asked for. */
-    private static final Set<String> IGNORABLE = Set.of("DatasetRequest.newerVideos");
+    private static final Set<String> IGNORABLE = Set.of(
+            "DatasetRequest.newerVideos",
+            // Only set for a video with prompts, whose request an older worker cannot read.
+            "VideoActivities$ObjectsFound.promptsToFollow");
 
     /** Users write these, and a typing error is refused. */
     private static final Set<Class<?>> REQUESTS = Set.of(LabelRequest.class, AssembleRequest.class, TrainRequest.class);
