@@ -350,11 +350,15 @@ class PromptReaderTest {
         }
     }
 
-@ParameterizedTest
-@ValueSource(strings = {"golf_0", "golf0", "Golf-frame-000", "golf.mp4_f0", "golf/0", "golf/labels/img_0", "golf_stilla"})
-void theNameOfAnImageTellsItsVideo(String name) {
-job.file("yolo/" + name + ".txt", "0 0.25 0.2 0.25 0.2\n");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"golf_0", "golf0", "Golf-frame-000", "golf.mp4_f0", "golf/0", "golf/labels/img_0", "golf_stilla"
+            })
+    void theNameOfAnImageTellsItsVideo(String name) {
+        job.file("yolo/" + name + ".txt", "0 0.25 0.2 0.25 0.2\n");
 
-assertThat(objects(job.read("yolo", "auto", "", List.of(), job.video("golf_2"), job.video("golf")).get(1))).containsExactly("0: 0 class-0 10,6 20x12");
-}
+        assertThat(objects(job.read("yolo", "auto", "", List.of(), job.video("golf_2"), job.video("golf"))
+                        .get(1)))
+                .containsExactly("0: 0 class-0 10,6 20x12");
+    }
 }
