@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The objects of the key frames of a whole video, from its prompts: as they were given, as boxes that flow carried, or as masks that SAM followed. */
+/** The objects of the key frames of a whole video, from its prompts: as they were given, as boxes that were carried there, or as masks that SAM followed. */
 public final class PromptStep {
     /** To be raised whenever the same prompts and frames give other objects. */
     private static final int VERSION = 2;
