@@ -94,6 +94,7 @@ class PromptReaderTest {
                 MOT.replaceAll("(?m)^1,", "0,").replaceAll("(?m)^11,", "10,"),
                 MOT.replace("61,31,20,30", "61,31,45,90"),
                 MOT + "11,9,1,1,30,30,0,8,1\n",
+                MOT.replace("61,31,20,30", "61,\"31,0\",\"1,020.5\",30"),
                 "1,3,0.125,0.1,0.25,0.2,1,3,1\n11,3,0.25,0.1,0.25,0.2,1,3,1\n11,5,0.75,0.5,0.25,0.5,1,1,1\n");
     }
 
@@ -292,6 +293,8 @@ class PromptReaderTest {
     void whatIsNoLabelsGetsOneLineWithFileAndCause() {
         job.file("bad/gate.txt", MOT + "12,3,left,7,20,12,1,3,1\n");
         assertThatThrownBy(() -> objects("bad")).hasMessageEndingWith("gate.txt line 4: column 3 is not a number");
+        job.file("bad/gate.txt", "1,3,\"1,021\",7,20,12\n");
+        assertThatThrownBy(() -> objects("bad")).hasMessageEndingWith("line 1: column 3 is not a number");
         job.file("bad/gate.txt", "0 25.5 20 25 20\n");
         assertThatThrownBy(() -> objects("bad"))
                 .hasMessageContaining("gate.txt line 1: the coordinates are not normalised");

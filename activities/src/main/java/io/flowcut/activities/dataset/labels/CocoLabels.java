@@ -38,7 +38,7 @@ public final class CocoLabels implements LabelReader {
                     throw element.get("id").problem("another image has this id");
                 }
             } else if (section.equals("categories")) {
-                categories.put(id(element.get("id")), element.get("name").text());
+                categories.put(id(element.get("id")), element.get("name").text().strip());
             }
         });
     }

@@ -22,7 +22,7 @@ record NumberRow(Path file, int line, List<String> cells) {
     private static final Pattern COMMAS = Pattern.compile("\\h*,\\h*");
     private static final Pattern SPACES = Pattern.compile("\\h+");
     private static final Pattern MOTS_ROW = Pattern.compile("(\\d+ +){5}[0-o]+");
-    private static final Pattern QUOTED_CELL = Pattern.compile("\"(\\d*),(\\d+)\"");
+    private static final Pattern QUOTED_CELL = Pattern.compile("\"(-?\\d*(,\\d+)+(\\.\\d+)?)\"");
     private static final Pattern NOISE = Pattern.compile("[\"\\x{feff}\\x1a]");
 
     /** Lines that may stand above the first row: titles and headings. */
@@ -61,7 +61,7 @@ record NumberRow(Path file, int line, List<String> cells) {
     }
 
     private static List<String> cells(String line) {
-        String text = NOISE.matcher(QUOTED_CELL.matcher(line).replaceAll("$1.$2"))
+        String text = NOISE.matcher(QUOTED_CELL.matcher(line).replaceAll(cell -> withoutCommas(cell.group(1))))
                 .replaceAll("")
                 .strip();
         // Run lengths may hold semicolons.
@@ -75,6 +75,11 @@ record NumberRow(Path file, int line, List<String> cells) {
         return text.isEmpty()
                 ? List.of()
                 : List.of(separator.split(separator == COMMAS ? text : text.replace(',', '.')));
+    }
+
+    /** Commas before a point group thousands. In "1,021" the comma may do either, so that becomes no number. */
+    private static String withoutCommas(String number) {
+        return number.replace(",", number.contains(".") ? "" : number.matches("-?[1-9]\\d{0,2},\\d{3}") ? "_" : ".");
     }
 
     static boolean isNumber(String cell) {
