@@ -142,7 +142,8 @@ def small(config: Any, **more: Any) -> Any:
 
 
 def detr_processor() -> Any:
-    return transformers.DetrImageProcessor(size={"shortest_edge": 480, "longest_edge": 800})
+    # With Pillow, since torchvision rounds grey levels by the kind of CPU, which moves weak scores by more than 0.01.
+    return transformers.DetrImageProcessorPil(size={"shortest_edge": 480, "longest_edge": 800})
 
 
 def real_detr(folder: Path) -> None:
