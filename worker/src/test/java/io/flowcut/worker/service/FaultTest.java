@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +54,8 @@ class FaultTest {
     /** Always the same, so that a failure can be looked for again. */
     private static final long SEED = 6;
 
-    /** One of so many objects is damaged. */
-    private static final int DAMAGED_EVERY = 10;
+    /** Objects that are damaged. */
+    private static final int DAMAGED = 4;
 
     @TempDir
     static Path shared;
@@ -300,17 +301,16 @@ class FaultTest {
         }
     }
 
-    /** Flips a bit in the middle of a few objects of frame records; manifests and lists are left alone. */
+    /** Flips a bit in the middle of the newest objects of frame records, which later steps have yet to read; manifests and lists are left alone. */
     private static int damageFrameRecords(Path store) throws IOException {
         int damaged = 0;
-        int seen = 0;
         try (Stream<Path> objects = Files.walk(store.resolve("objects"))) {
-            for (Path object : (Iterable<Path>) objects.filter(Files::isRegularFile)::iterator) {
+            for (Path object : objects.filter(Files::isRegularFile)
+                    .sorted(Comparator.comparingLong(file -> -file.toFile().lastModified()))
+                    .toList()) {
                 byte[] content = Files.readAllBytes(object);
-                if (seen++ % DAMAGED_EVERY == 0
-                        && content.length > 4
-                        // The length of the first record; JSON begins otherwise.
-                        && content[0] == 0) {
+                // The length of the first record; JSON begins otherwise.
+                if (damaged < DAMAGED && content.length > 4 && content[0] == 0) {
                     content[content.length / 2] ^= 1;
                     Files.write(object, content);
                     damaged++;
