@@ -38,6 +38,12 @@ public record FrameSize(int width, int height) {
                         (int) Math.max(1, Math.round(width * scale)), (int) Math.max(1, Math.round(height * scale)));
     }
 
+    /** This size, or one of the same shape with about so many pixels, if these are fewer. */
+    public FrameSize withinPixels(double most) {
+        double scale = Math.min(1, Math.sqrt(most / width / height));
+        return new FrameSize((int) Math.ceil(scale * width), (int) Math.ceil(scale * height));
+    }
+
     @Override
     public String toString() {
         return width + "x" + height;

@@ -1,5 +1,6 @@
 package io.flowcut.activities.prompts;
 
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.instances.sam.PromptFollower;
@@ -72,9 +73,9 @@ final class FollowedMasks {
         this.tools = tools;
         this.worked = worked;
         this.key = key;
-        double scale = Math.min(1, Math.sqrt(MOST_PIXELS / worked.width() / worked.height()));
-        width = (int) Math.ceil(scale * worked.width());
-        height = (int) Math.ceil(scale * worked.height());
+        FrameSize size = new FrameSize(worked.width(), worked.height()).withinPixels(MOST_PIXELS);
+        width = size.width();
+        height = size.height();
         int[] keys = schedule.keyFrames().stream().toArray();
         for (int i = 0; i < Math.max(1, keys.length - 1); i += PART) {
             parts.add(new FrameRange(keys[i], keys[Math.min(i + PART, keys.length - 1)] + 1));

@@ -84,12 +84,8 @@ public final class BoxSegmenter implements AutoCloseable {
                 .forEach((view, members) -> {
                     Tensor stretched = tensors.of(List.of(image.cut(view)), side, side);
                     ImageEmbedding seen = model.run("an image", sam -> sam.see(stretched));
-                    float across = (float) side / view.width();
-                    float down = (float) side / view.height();
                     for (int member : members) {
-                        Box box = boxes.get(member).box().moved(-view.left(), -view.top());
-                        Prompt prompt = Prompt.box(
-                                box.left() * across, box.top() * down, box.right() * across, box.bottom() * down);
+                        Prompt prompt = Prompt.box(boxes.get(member).box(), view, side);
                         float[] logits = model.run("an image", sam -> sam.segment(seen, prompt))
                                 .logits();
                         all[member] = inPixels(

@@ -100,11 +100,7 @@ final class ClickChoice {
 
     /** What a box of the frame may mean. */
     List<Proposal> inBox(Crop crop, Box box) {
-        float across = 4f * segmenter.logits() / crop.box().width();
-        float down = 4f * segmenter.logits() / crop.box().height();
-        Box in = box.moved(-crop.box().left(), -crop.box().top());
-        return segmenter.propose(
-                crop, Prompt.box(in.left() * across, in.top() * down, in.right() * across, in.bottom() * down));
+        return segmenter.propose(crop, Prompt.box(box, crop.box(), 4 * segmenter.logits()));
     }
 
     /** From the share of each cell that a mask covers. A little less than half is enough, so that thin parts stay. */

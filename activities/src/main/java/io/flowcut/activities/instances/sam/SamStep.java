@@ -1,6 +1,7 @@
 package io.flowcut.activities.instances.sam;
 
 import io.flowcut.activities.foreground.FrameTokens;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.mask.FrameObject;
@@ -61,9 +62,9 @@ public final class SamStep {
         this.source = source;
         this.refined = refined;
         this.motion = motion;
-        double scale = Math.min(1, Math.sqrt(MOST_PIXELS / video.width() / video.height()));
-        width = (int) Math.ceil(scale * video.width());
-        height = (int) Math.ceil(scale * video.height());
+        FrameSize size = new FrameSize(video.width(), video.height()).withinPixels(MOST_PIXELS);
+        width = size.width();
+        height = size.height();
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.sam2;
 
+import io.flowcut.activities.mask.Box;
+
 /**
  * Says which object is meant.
  *
@@ -30,6 +32,14 @@ public record Prompt(float[] points, int[] labels) {
     /** A point on the object. */
     public static Prompt point(float x, float y) {
         return new Prompt(new float[] {x, y}, new int[] {ON});
+    }
+
+    /** A box of a frame, of which the network sees a view that is stretched to a square of this side. */
+    public static Prompt box(Box box, Box view, int side) {
+        float across = (float) side / view.width();
+        float down = (float) side / view.height();
+        Box in = box.moved(-view.left(), -view.top());
+        return box(in.left() * across, in.top() * down, in.right() * across, in.bottom() * down);
     }
 
     /** A box around the object. */
