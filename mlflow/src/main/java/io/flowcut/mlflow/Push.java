@@ -86,7 +86,7 @@ final class Push {
         }
     }
 
-    /** The run on the server; it is made where it is not there yet, and goes on there where it has no end here. */
+    /** The run on the server; it is made where it is not there yet, and goes on there where it has no end here after its last start. */
     private MlflowServer.Run ensureRun(String runKey, RunStarted started) {
         Optional<String> parent =
                 started.parent().map(key -> ensureRun(key, outbox.started(key)).id());
@@ -99,7 +99,11 @@ final class Push {
         if (outbox.pending(runKey).stream().anyMatch(entry -> entry.event() instanceof RunStarted)) {
             server.describe(run, started, parent);
         }
-        if (outbox.all(runKey).stream().noneMatch(entry -> entry.event() instanceof RunEnded)) {
+        boolean ended = false;
+        for (Outbox.Entry entry : outbox.all(runKey)) {
+            ended = entry.event() instanceof RunEnded || (ended && !(entry.event() instanceof RunStarted));
+        }
+        if (!ended) {
             server.reopenRun(run);
         }
         return run;

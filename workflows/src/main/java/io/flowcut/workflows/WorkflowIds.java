@@ -9,6 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Ids of workflows, derived from what they are asked to do, so that submitting twice is one job. */
 public final class WorkflowIds {
@@ -59,6 +62,20 @@ public final class WorkflowIds {
         add(content, "output", request.output());
         addRecord(content, "config", request.config());
         return "flowcut-training-" + readable(request.name()) + "-"
+                + sha256(content.toString()).substring(0, DIGEST_DIGITS);
+    }
+
+    /**
+     * Id of a self-training: {@code flowcut-self-training-NAME-DIGEST}. The digest is over the name, the inputs as they are named, the output,
+     * and the settings that differ from the defaults.
+     */
+    public static String selfTraining(String name, List<String> inputs, String output, Map<String, Object> settings) {
+        StringBuilder content = new StringBuilder();
+        add(content, "name", name);
+        inputs.forEach(input -> add(content, "input", input));
+        add(content, "output", output);
+        new TreeMap<>(settings).forEach((key, value) -> add(content, key, value));
+        return "flowcut-self-training-" + readable(name) + "-"
                 + sha256(content.toString()).substring(0, DIGEST_DIGITS);
     }
 

@@ -12,6 +12,9 @@ public final class OutputNames {
     /** What people corrected, a file for each video. */
     public static final String CHECKED = "checked";
 
+    /** What the model of a self-training added and dropped. */
+    public static final String COMPARISON = "comparison.json";
+
     /** The program's own folder. */
     public static final String OWN = ".flowcut";
 
@@ -38,6 +41,15 @@ public final class OutputNames {
 
     /** What a review keeps between its starts: the keys of classes, and the objects that wait for propagation. */
     public static final String REVIEW = OWN + "/review";
+
+    /** In both label outputs of a self-training: the tracks with masks that the other one lacks. */
+    public static final String COMPARED = OWN + "/compared.jsonl";
+
+    /** The id of the self-training whose stages lie in the folder. */
+    public static final String SELF_TRAINING = OWN + "/self-training";
+
+    /** There when the folder is a stage of a self-training, and its artifacts lie in the store of the folder above. */
+    public static final String STORE_ABOVE = OWN + "/store-above";
 
     private OutputNames() {}
 }

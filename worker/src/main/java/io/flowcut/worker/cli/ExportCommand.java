@@ -143,8 +143,7 @@ final class ExportCommand extends BaseCommand {
         Path folder = folder();
         FlowCutConfig config = new ConfigLoader(environment()).load(Optional.empty(), List.of());
         try (WorkFolder work = new WorkFolder();
-                Storage storage = new Storage(
-                        config.storage().options(Job.defaultStore((ours ? folder : work.path()).toString())))) {
+                Storage storage = new Storage(Job.store(config.storage(), (ours ? folder : work.path()).toString()))) {
             return reader.applyAsLong(new DatasetPictures(dataset, folder, storage));
         }
     }

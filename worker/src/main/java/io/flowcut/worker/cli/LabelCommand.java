@@ -75,7 +75,7 @@ class LabelCommand extends BaseCommand {
         FlowCutConfig loaded = loadWithModel(
                 config,
                 Stream.concat(videos.settings().stream(), settings().stream()).toList(),
-                storage -> storage.options(Job.defaultStore(out)));
+                storage -> Job.store(storage, out));
 
         if (preview) {
             return preview(new PreviewJob(job), loaded);

@@ -29,6 +29,7 @@ import picocli.CommandLine.ScopeType;
             LabelCommand.class,
             PredictCommand.class,
             TrainCommand.class,
+            SelfTrainCommand.class,
             ConfigCommand.class,
             DoctorCommand.class,
             GcCommand.class,

@@ -22,7 +22,8 @@ final class TrackingCommand extends BaseCommand {
     static final class Push extends BaseCommand {
         @Parameters(
                 paramLabel = "OUT",
-                description = "Output folder of a labelling, an assembly or a training, or s3://bucket/prefix.")
+                description =
+                        "Output folder of a labelling, an assembly, a training or a self-training, or s3://bucket/prefix.")
         private String out;
 
         @Mixin

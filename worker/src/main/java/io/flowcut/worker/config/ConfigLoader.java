@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
@@ -88,13 +88,15 @@ public final class ConfigLoader {
      * count: the same request is the same job, whichever worker opens it.
      *
      * @param settings values by key, or by section and name
-     * @param part of the configuration that a request decides; what belongs to workers is refused
+     * @param parts of the configuration that a request decides; what belongs to workers is refused
      */
-    public static FlowCutConfig ofRequest(Map<String, Object> settings, Record part) {
+    public static FlowCutConfig ofRequest(Map<String, Object> settings, Record... parts) {
         ConfigLoader loader = new ConfigLoader(Map.of());
         Map<String, Object> given = new LinkedHashMap<>();
         loader.flatten("settings", "", Json.COMPACT.valueToTree(settings), given);
-        Set<String> allowed = ConfigSchema.keysOf(part);
+        List<String> allowed = Stream.of(parts)
+                .flatMap(part -> ConfigSchema.keysOf(part).stream())
+                .toList();
         for (String key : given.keySet()) {
             if (!allowed.contains(key)) {
                 throw new FlowCutException(
@@ -107,6 +109,27 @@ public final class ConfigLoader {
             }
         }
         return loader.build(given);
+    }
+
+    /** The settings, by their keys, with which a request gets the labelling, assembly and training of a configuration. */
+    public static Map<String, Object> asRequest(FlowCutConfig config) {
+        // A backbone brings defaults of its own.
+        Map<String, Object> backbone =
+                Map.of("network.backbone", config.training().network().backbone());
+        Map<String, Object> usual = computing(FlowCutConfig.DEFAULT);
+        Map<String, Object> withBackbone = computing(new ConfigLoader(Map.of()).build(backbone));
+        Map<String, Object> settings = computing(config);
+        settings.entrySet()
+                .removeIf(one -> usual.entrySet().contains(one)
+                        && withBackbone.entrySet().contains(one));
+        return settings;
+    }
+
+    private static Map<String, Object> computing(FlowCutConfig config) {
+        Map<String, Object> settings = new TreeMap<>();
+        Stream.of(config.pipeline(), config.assembly(), config.training())
+                .forEach(part -> ConfigSchema.values(part).forEach((key, value) -> settings.put(key.key(), value)));
+        return settings;
     }
 
     /**

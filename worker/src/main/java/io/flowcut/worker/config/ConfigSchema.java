@@ -91,7 +91,7 @@ public final class ConfigSchema {
         return values(part).keySet().stream().map(ConfigKey::key).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private static Map<ConfigKey, Object> values(Record config) {
+    static Map<ConfigKey, Object> values(Record config) {
         Map<ConfigKey, Object> values = new LinkedHashMap<>();
         collect(config, config, values);
         return values;

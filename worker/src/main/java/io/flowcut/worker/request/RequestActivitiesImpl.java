@@ -1,6 +1,7 @@
 package io.flowcut.worker.request;
 
 import io.flowcut.activities.step.ActivityBoundary;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Sha256;
@@ -54,29 +55,31 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     @Override
     public OpenedLabels openLabels(Object request) {
-        ActivityExecutionContext context = Activity.getExecutionContext();
-        return ActivityBoundary.call(progress -> {
-            LabelRequest asked = RequestReader.read(request, LabelRequest.class);
-            PipelineConfig config = ConfigLoader.ofRequest(asked.settings(), PipelineConfig.DEFAULT)
-                    .pipeline();
-            asked.inputs().forEach(RequestActivitiesImpl::place);
-            config.footage().masks().forEach(RequestActivitiesImpl::place);
-            config.classes().file().ifPresent(RequestActivitiesImpl::place);
-            if (!config.classes().examples().isEmpty()) {
-                place(config.classes().examples());
-            }
-            if (config.prompts().given()) {
-                place(config.prompts().path());
-            }
-            place(asked.output());
-            return labels.open(
-                    asked,
-                    config,
-                    withModel(asked, config),
-                    run(context.getInfo()),
-                    knowsAttributes(context),
-                    progress::finished);
-        });
+        String run = run(Activity.getExecutionContext().getInfo());
+        return ActivityBoundary.call(progress -> open(RequestReader.read(request, LabelRequest.class), run, progress));
+    }
+
+    /** @param run names the staging folder */
+    OpenedLabels open(LabelRequest asked, String run, StepProgress progress) {
+        PipelineConfig config =
+                ConfigLoader.ofRequest(asked.settings(), PipelineConfig.DEFAULT).pipeline();
+        asked.inputs().forEach(RequestActivitiesImpl::place);
+        config.footage().masks().forEach(RequestActivitiesImpl::place);
+        config.classes().file().ifPresent(RequestActivitiesImpl::place);
+        if (!config.classes().examples().isEmpty()) {
+            place(config.classes().examples());
+        }
+        if (config.prompts().given()) {
+            place(config.prompts().path());
+        }
+        place(asked.output());
+        return labels.open(
+                asked,
+                config,
+                withModel(asked, config),
+                run,
+                knowsAttributes(Activity.getExecutionContext()),
+                progress::finished);
     }
 
     /** The same settings with a copy of its version in place of a model of MLflow's registry, and with motion where the detector lacks a class. */
@@ -107,7 +110,7 @@ final class RequestActivitiesImpl implements RequestActivities {
     }
 
     /** What a path or URI names; a relative path would be another one for each worker. */
-    private static JobOutput place(String given) {
+    static JobOutput place(String given) {
         Location place = Location.of(given);
         if (place.path().filter(path -> !path.isAbsolute()).isPresent()) {
             throw FlowCutException.badInput(given, "a relative path; workers need an absolute one, or s3://bucket/key");

@@ -18,9 +18,12 @@ public record RequestPipeline(Pipeline pipeline, Map<String, String> environment
     @Override
     public Steps open(Storage storage, FlowCutConfig config) {
         Steps steps = pipeline.open(storage, config);
-        RequestActivitiesImpl requests = new RequestActivitiesImpl(new RequestedLabels(storage, config), environment);
-        List<Object> activities =
-                Stream.concat(steps.activities().stream(), Stream.of(requests)).toList();
+        RequestedLabels labels = new RequestedLabels(storage, config);
+        RequestActivitiesImpl requests = new RequestActivitiesImpl(labels, environment);
+        List<Object> activities = Stream.concat(
+                        steps.activities().stream(),
+                        Stream.of(requests, new SelfTrainActivitiesImpl(requests, labels, environment)))
+                .toList();
         return new Steps(activities, steps.hostQueue(), steps.check(), steps.release());
     }
 }

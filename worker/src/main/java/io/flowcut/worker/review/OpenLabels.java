@@ -13,6 +13,7 @@ import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.worker.run.ComparedTracks;
 import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -60,6 +61,7 @@ final class OpenLabels {
             Map<String, VideoResult> videos,
             CheckedTracks checked,
             CompleteFrames complete,
+            ComparedTracks compared,
             List<String> classes,
             long since,
             Map<String, Versioned> cards,
@@ -80,9 +82,16 @@ final class OpenLabels {
      * @param whole whether the earlier cards are void
      * @param unread videos whose cards are still to come
      * @param keys as {@link ClassKeys} has them
+     * @param compared as {@link ComparedTracks#change} says it
      */
     record Changes(
-            long version, boolean whole, List<VideoCard> videos, int unread, List<String> classes, List<String> keys) {}
+            long version,
+            boolean whole,
+            List<VideoCard> videos,
+            int unread,
+            List<String> classes,
+            List<String> keys,
+            String compared) {}
 
     /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
     OpenLabels(CorrectedOutput output, Storage storage) {
@@ -113,6 +122,7 @@ final class OpenLabels {
                 videos,
                 output.corrections(start),
                 new CompleteFrames(storage.files(), output.root(), storage.artifacts()),
+                new ComparedTracks(storage.files(), output.root(), videos),
                 classes,
                 version,
                 new LinkedHashMap<>(),
@@ -171,7 +181,7 @@ final class OpenLabels {
             video = result(reading.unread().iterator().next());
             checked = reading.of(video.info());
         }
-        VideoCard card = VideoCard.of(read(video, checked));
+        VideoCard card = VideoCard.of(read(video, checked), reading.compared());
         synchronized (this) {
             if (reading.unread().remove(card.id())) {
                 reading.cards().put(card.id(), new Versioned(card, ++version));
@@ -186,7 +196,14 @@ final class OpenLabels {
                 .filter(card -> whole || card.version() > known)
                 .map(Versioned::card)
                 .toList();
-        return new Changes(version, whole, changed, loaded.unread().size(), classes(), keys.of(keyed()));
+        return new Changes(
+                version,
+                whole,
+                changed,
+                loaded.unread().size(),
+                classes(),
+                keys.of(keyed()),
+                loaded.compared().change());
     }
 
     synchronized VideoCard card(String id) {
@@ -257,7 +274,7 @@ final class OpenLabels {
     }
 
     private VideoCard note(OpenVideo video) {
-        VideoCard card = VideoCard.of(video);
+        VideoCard card = VideoCard.of(video, loaded.compared());
         loaded.cards().put(card.id(), new Versioned(card, ++version));
         loaded.unread().remove(card.id());
         return card;

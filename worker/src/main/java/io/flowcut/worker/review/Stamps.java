@@ -16,6 +16,7 @@ final class Stamps {
     enum Part {
         ANNOTATIONS(OutputNames.ANNOTATIONS),
         SUMMARY(OutputNames.SUMMARY),
+        COMPARISON(OutputNames.COMPARED),
         CORRECTIONS(OutputNames.CHECKED);
 
         private final String name;

@@ -5,9 +5,11 @@ import io.flowcut.activities.classes.TrackEmbeddings;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.dataset.export.DoubtfulTracks;
+import io.flowcut.activities.evaluation.LabelChanges;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.storage.Sha256;
+import io.flowcut.worker.run.ComparedTracks;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
@@ -37,6 +39,7 @@ record VideoCard(
      * @param size mean share of the frame that it covers
      * @param frames in how many it is seen
      * @param why the reasons to doubt it
+     * @param unmatched the share of its masks that the other labels of a self-training lack
      * @param look the same for tracks with the same views; thumbnails and embeddings go by it
      * @param frame that of its first view
      * @param ends its first and its last mask, by which the page knows it again after an edit
@@ -51,6 +54,7 @@ record VideoCard(
             int frames,
             float doubt,
             String why,
+            float unmatched,
             String look,
             int frame,
             List<End> ends,
@@ -58,7 +62,7 @@ record VideoCard(
 
     record End(int frame, Place place) {}
 
-    static VideoCard of(OpenVideo video) {
+    static VideoCard of(OpenVideo video, ComparedTracks compared) {
         VideoInfo info = video.info();
         LabelledVideo whole = new LabelledVideo(0, info.source().videoId(), info.width(), info.height(), info.frames());
         int[] labelled = info.labelled().frames().toArray();
@@ -80,7 +84,13 @@ record VideoCard(
             Optional<Suspects.Suspect> suspect = video.suspects().stream()
                     .filter(one -> one.tracks().contains(track.id()))
                     .findFirst();
-            String why = Stream.concat(suspect.map(Suspects.Suspect::summary).stream(), Stream.of(doubt.why()))
+            Optional<LabelChanges.Matched> matched = compared.of(whole.name(), track);
+            String why = Stream.of(
+                            matched.filter(LabelChanges.Matched::alone)
+                                    .map(one -> compared.change() + " by the model")
+                                    .orElse(""),
+                            suspect.map(Suspects.Suspect::summary).orElse(""),
+                            doubt.why())
                     .filter(reason -> !reason.isEmpty())
                     .collect(Collectors.joining("; "));
             List<TrackMask> views = TrackEmbeddings.views(track.masks());
@@ -96,6 +106,7 @@ record VideoCard(
                             : (float) (doubt.doubt()
                                     + suspect.map(Suspects.Suspect::doubt).orElse(0.0)),
                     sure ? "" : why,
+                    matched.map(LabelChanges.Matched::share).orElse(0.0).floatValue(),
                     look(info, views),
                     views.get(0).frame(),
                     Stream.of(0, track.masks().size() - 1)

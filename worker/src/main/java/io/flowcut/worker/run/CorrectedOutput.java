@@ -84,7 +84,7 @@ public final class CorrectedOutput {
                         .noneMatch(name -> Files.isRegularFile(root.get().resolve(name)))) {
             throw badInput(out, "no run.json there; expected the output folder of flowcut label");
         }
-        return new Storage(config.storage().options(Job.defaultStore(out)));
+        return new Storage(Job.store(config.storage(), out));
     }
 
     public Location root() {

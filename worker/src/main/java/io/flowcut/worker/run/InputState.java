@@ -9,6 +9,7 @@ import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
@@ -62,6 +63,8 @@ final class InputState {
         } else if (request instanceof TrainingRequest training) {
             digest.text(training.registerAs().orElse(""));
             add(Location.of(training.dataset()).resolve("dataset.json"));
+        } else if (request instanceof SelfTrainRequest selfTraining) {
+            digest.text(selfTraining.registerAs().orElse(""));
         }
     }
 

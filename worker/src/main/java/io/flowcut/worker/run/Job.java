@@ -1,11 +1,13 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.storage.AnyFiles;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.service.FlowCutWorker;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -14,6 +16,7 @@ import io.flowcut.worker.service.TemporalService;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.SelfTrainStage;
 import io.temporal.common.Priority;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -171,14 +175,29 @@ public final class Job {
 
     /** On a service that outlives this process the store that all workers share, else one that the output may hold. */
     private static StorageOptions store(TemporalService service, FlowCutConfig config, String out) {
-        return service.durable() ? config.storage().shared() : config.storage().options(defaultStore(out));
+        return service.durable() ? config.storage().shared() : store(config.storage(), out);
     }
 
     /**
-     * The store of an output folder, used when none is configured.
+     * The configured store, or else that of an output folder. The stages of a self-training share the store of the folder above them.
      *
      * @param out a folder, or {@code s3://bucket/prefix}
      */
+    public static StorageOptions store(StorageConfig config, String out) {
+        Location folder = Location.of(out);
+        if (config.uri().isBlank()
+                && Stream.of(SelfTrainStage.LABEL, SelfTrainStage.PREDICT)
+                        .anyMatch(stage -> stage.folder().equals(folder.name()))) {
+            try (AnyFiles files = new AnyFiles(config.options(""))) {
+                if (files.stat(folder.resolve(OutputNames.STORE_ABOVE)).isPresent()) {
+                    return config.options(defaultStore(folder.parent().toString()));
+                }
+            }
+        }
+        return config.options(defaultStore(out));
+    }
+
+    /** Where the store lies that an output folder has of its own. */
     public static String defaultStore(String out) {
         Location folder = Location.of(out);
         return folder.path()

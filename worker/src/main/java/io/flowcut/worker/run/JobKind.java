@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 enum JobKind {
     LABELLING("DatasetWorkflow", "LabelVideos"),
     ASSEMBLING("AssemblyWorkflow", "AssembleDataset"),
-    TRAINING("TrainingWorkflow", "TrainModel");
+    TRAINING("TrainingWorkflow", "TrainModel"),
+    SELF_TRAINING("SelfTrain", "SelfTrain");
 
     private final String command;
     private final String request;
@@ -35,6 +36,7 @@ enum JobKind {
     static List<String> workflowTypes() {
         return Arrays.stream(values())
                 .flatMap(kind -> Stream.of(kind.command, kind.request))
+                .distinct()
                 .toList();
     }
 }

@@ -11,6 +11,7 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.api.SelfTrain;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.assembly.AssemblyWorkflow;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -18,6 +19,7 @@ import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.dataset.FailureReport;
 import io.flowcut.workflows.dataset.RunningVideo;
 import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
@@ -96,6 +98,7 @@ final class JobObserver {
                 case LABELLING -> labelling();
                 case TRAINING -> training();
                 case ASSEMBLING -> assembling();
+                case SELF_TRAINING -> selfTraining();
             };
         } catch (WorkflowException | StatusRuntimeException e) {
             return bare("running", JobStatus.NO_WORKER);
@@ -110,7 +113,7 @@ final class JobObserver {
         List<RunningVideo> running = workflow.runningVideos();
         List<WorkflowExecutionDescription> oldest = running.stream()
                 .limit(MOST_DESCRIBED)
-                .flatMap(video -> describe(video).stream())
+                .flatMap(video -> describe(video.workflowId()).stream())
                 .toList();
         Optional<String> waiting =
                 oldest.stream().flatMap(video -> waiting(video).stream()).findFirst();
@@ -153,9 +156,9 @@ final class JobObserver {
                         .orElse(null));
     }
 
-    private Optional<WorkflowExecutionDescription> describe(RunningVideo video) {
+    private Optional<WorkflowExecutionDescription> describe(String workflow) {
         try {
-            return Optional.of(client.newUntypedWorkflowStub(video.workflowId()).describe());
+            return Optional.of(client.newUntypedWorkflowStub(workflow).describe());
         } catch (WorkflowException | StatusRuntimeException e) {
             // It has not started yet.
             return Optional.empty();
@@ -310,6 +313,38 @@ final class JobObserver {
                 null);
     }
 
+    /** As far as the stage at work is. What that takes of GPUs is in the status of its own workflow. */
+    private JobStatus selfTraining() {
+        Progress whole = client.newWorkflowStub(SelfTrain.class, id).progress();
+        Optional<JobStatus> child = Stream.of(SelfTrainStage.values())
+                .filter(stage -> stage.label().equals(whole.stage()))
+                .flatMap(stage -> describe(stage.workflowId(id)).stream())
+                .filter(described -> described.getCloseTime() == null)
+                .map(described -> new JobObserver(
+                                client, described.getExecution().getWorkflowId(), described, price)
+                        .status(true))
+                .findFirst();
+        if (child.isEmpty()) {
+            return status(whole.state(), whole.stage(), "", 0, 0, 0, null, null, null);
+        }
+        JobStatus part = child.get();
+        if (part.stage().equals(JobStatus.WAITING)) {
+            return waits(part.message());
+        }
+        String state = whole.state().equals("running") && part.open() ? part.state() : whole.state();
+        return status(
+                        state,
+                        whole.stage(),
+                        part.unit(),
+                        part.done(),
+                        part.total(),
+                        part.perSecond(),
+                        null,
+                        part.videos(),
+                        part.training())
+                .at(part.work());
+    }
+
     private JobStatus done() {
         boolean requested = kind.requested(execution.getWorkflowType());
         try {
@@ -317,7 +352,7 @@ final class JobObserver {
                 case LABELLING ->
                     requested ? labelled(result(LabelResult.class)) : labelled(result(DatasetResult.class));
                 case TRAINING -> requested ? trained(result(TrainResult.class)) : trained(result(TrainingResult.class));
-                case ASSEMBLING -> bare("done", "");
+                case ASSEMBLING, SELF_TRAINING -> bare("done", "");
             };
         } catch (WorkflowException e) {
             // Encrypted with a key that is not here, most likely: the other jobs of a list can be shown all the same.

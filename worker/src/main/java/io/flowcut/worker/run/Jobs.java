@@ -5,6 +5,7 @@ import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
@@ -174,6 +175,9 @@ public final class Jobs {
                     .setStaticDetails("Output: " + Markdown.longCode(job.output()));
         } else if (request instanceof TrainingRequest job) {
             options.setStaticSummary("Train the model " + Markdown.code(job.name()))
+                    .setStaticDetails("Output: " + Markdown.longCode(job.output()));
+        } else if (request instanceof SelfTrainRequest job) {
+            options.setStaticSummary("Self-train " + Markdown.code(job.name().orElse("")))
                     .setStaticDetails("Output: " + Markdown.longCode(job.output()));
         }
         return options;

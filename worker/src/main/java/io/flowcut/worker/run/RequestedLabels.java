@@ -1,5 +1,7 @@
 package io.flowcut.worker.run;
 
+import com.fasterxml.jackson.databind.MappingIterator;
+import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Sha256;
@@ -10,9 +12,15 @@ import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
+import io.flowcut.workflows.video.VideoSource;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
@@ -55,6 +63,36 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
         return new OpenedLabels(request, output.uri(), WorkflowIds.dataset(given), started.toEpochMilli());
     }
 
+    /**
+     * Says what a model is to label: the videos of other labels, with their ids, ranges and regions, and without their prompts.
+     *
+     * @param run as for {@link #open}
+     */
+    public OpenedLabels openAgain(DatasetRequest first, LabelRequest asked, PipelineConfig pipeline, String run) {
+        JobOutput output = JobOutput.of(asked.output());
+        storage.check(output.place());
+        List<VideoSource> videos = new ArrayList<>();
+        try (InputStream in = storage.artifacts().open(first.manifest());
+                MappingIterator<VideoSource> listed =
+                        Json.COMPACT.readerFor(VideoSource.class).readValues(in)) {
+            while (listed.hasNextValue()) {
+                VideoSource video = listed.nextValue();
+                videos.add(new VideoSource(
+                        video.videoId(), video.uri(), video.frameList(), video.choice(), Optional.empty()));
+            }
+        } catch (IOException e) {
+            throw FlowCutException.storage(first.manifest().uri(), "the manifest cannot be read: " + e.getMessage(), e);
+        }
+        LabelJob job = new LabelJob(asked.inputs(), asked.name().orElseGet(output::name));
+        String staging =
+                output.place().resolve(OutputNames.STAGING).resolve(run).uri();
+        return new OpenedLabels(
+                job.request(storage, videos, pipeline, staging, first.searchAttributes()),
+                output.uri(),
+                WorkflowIds.dataset(asGiven(asked, pipeline, job.name(), output)),
+                Instant.now().toEpochMilli());
+    }
+
     /** What tells a request from others: the inputs by their names, for a folder may hold more videos or examples every night. */
     private static DatasetRequest asGiven(LabelRequest asked, PipelineConfig pipeline, String name, JobOutput output) {
         String inputs = Sha256.of(String.join("\n", asked.inputs()));
@@ -71,6 +109,10 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
             JobOutput.of(labels.opened().output())
                     .claim(storage.files(), labels.opened().job());
             staging.publish(labels.result(), storage.artifacts());
+            if (config.storage().uri().isBlank()) {
+                // Only the worker inside flowcut self-train gets a request without a shared store.
+                storage.files().write(Location.of(folder.uri()).resolve(OutputNames.STORE_ABOVE), out -> {});
+            }
             SummaryBuilder summaries = new SummaryBuilder(
                     request.name(),
                     config.with(request.config()),

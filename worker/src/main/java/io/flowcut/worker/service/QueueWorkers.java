@@ -7,6 +7,7 @@ import io.flowcut.workflows.assembly.AssemblyWorkflowImpl;
 import io.flowcut.workflows.dataset.DatasetWorkflowImpl;
 import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
+import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
 import io.flowcut.workflows.training.TrainingWorkflowImpl;
 import io.flowcut.workflows.upgrade.NewerWorker;
@@ -96,7 +97,8 @@ final class QueueWorkers {
                         TrainingWorkflowImpl.class,
                         LabelVideosImpl.class,
                         AssembleDatasetImpl.class,
-                        TrainModelImpl.class);
+                        TrainModelImpl.class,
+                        SelfTrainImpl.class);
             }
         }
         if (polled.contains(WorkerQueue.GPU) || polled.contains(WorkerQueue.ONDEMAND)) {

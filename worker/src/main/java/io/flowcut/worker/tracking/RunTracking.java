@@ -38,6 +38,7 @@ import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.SelfTrainStage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -291,7 +292,13 @@ public final class RunTracking {
             if (files.stat(out).isEmpty()) {
                 throw FlowCutException.badInput(out.toString(), "no such output folder");
             }
-            Pushed pushed = push(files, out);
+            Pushed pushed = new Pushed(Map.of(), 0, List.of(), List.of());
+            if (files.stat(out.resolve(OutputNames.SELF_TRAINING)).isPresent()) {
+                for (SelfTrainStage stage : SelfTrainStage.values()) {
+                    pushed = pushed.plus(push(files, out.resolve(stage.folder())));
+                }
+            }
+            pushed = pushed.plus(push(files, out));
             if (out.path().isPresent()) {
                 return pushed;
             }

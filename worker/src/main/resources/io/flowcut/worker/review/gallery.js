@@ -14,6 +14,8 @@ const CAPTION = 36;
 /** The words for the usual order of each sorting, and for its reverse. */
 const ORDERS = new Map([
   ["doubt", ["most doubtful first", "least doubtful first"]],
+  ["added", ["added first", "added last"]],
+  ["dropped", ["dropped first", "dropped last"]],
   ["score", ["lowest first", "highest first"]],
   ["size", ["smallest first", "largest first"]],
   ["similarity", ["most alike first", "least alike first"]],
@@ -216,6 +218,7 @@ export class Gallery {
   #rank(track) {
     const by = this.#sort.value;
     if (by === "score" || by === "size") return track[by];
+    if (by === "change") return -track.unmatched;
     // Those without an embedding yet come last.
     if (by === "similarity") return -(this.#similar.looks[track.look] ?? (this.#reversed ? 2 : -2));
     return -track.doubt + track.score / 100;
@@ -237,7 +240,10 @@ export class Gallery {
     this.#selected = new Map(kept.map((track) => [track.key, track]));
     const moved = this.#shown.findIndex((track) => track.key === current);
     this.#cursor = !this.#touched ? 0 : moved < 0 ? clamp(this.#cursor, 0, this.#shown.length - 1) : moved;
-    find("#reverse").textContent = ORDERS.get(this.#sort.value)?.[Number(this.#reversed)] ?? "";
+    const compared = store.state?.changes.compared ?? "";
+    find("#sort [value=change]").hidden = !compared;
+    const order = this.#sort.value === "change" ? compared : this.#sort.value;
+    find("#reverse").textContent = ORDERS.get(order)?.[Number(this.#reversed)] ?? "";
     const comparing = this.#sort.value === "similarity" && this.#similar.missing;
     find("#shown").textContent =
       counted(this.#shown.length, "track") +
@@ -318,7 +324,11 @@ export class Gallery {
     const [, upper, lower] = tile.children;
     const similarity = this.#similar.looks[track.look];
     /** @type {Record<string, string | undefined>} */
-    const values = { size: `${(100 * track.size).toPrecision(2)}%`, similarity: similarity?.toFixed(2) ?? "…" };
+    const values = {
+      change: `${Math.round(100 * track.unmatched)}%`,
+      size: `${(100 * track.size).toPrecision(2)}%`,
+      similarity: similarity?.toFixed(2) ?? "…",
+    };
     const name = track.name === "object" ? [] : [element("b", track.name)];
     upper.replaceChildren(
       element("span", `${track.id} · ${track.video}`, "where"),

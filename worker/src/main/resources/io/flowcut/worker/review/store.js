@@ -13,6 +13,7 @@ import { Refusal, get, post, report, tell } from "./api.js";
  * @property {number} frames
  * @property {number} doubt
  * @property {string} why
+ * @property {number} unmatched
  * @property {string} look
  * @property {number} frame
  * @property {{frame: number, place: Place}[]} ends
@@ -42,7 +43,7 @@ import { Refusal, get, post, report, tell } from "./api.js";
  *
  * @typedef {object} State as Review.java has it
  * @property {string} name
- * @property {{version: number, whole: boolean, videos: Cards[], unread: number, classes: string[], keys: string[]}} changes
+ * @property {{version: number, whole: boolean, videos: Cards[], unread: number, classes: string[], keys: string[], compared: string}} changes
  * @property {Job[]} queue
  * @property {boolean} pending
  * @property {string[]} problems

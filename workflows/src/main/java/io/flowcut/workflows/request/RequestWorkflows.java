@@ -3,6 +3,8 @@ package io.flowcut.workflows.request;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.api.SelfTrainControls;
+import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.dataset.LabellingControls;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
@@ -44,5 +46,12 @@ final class RequestWorkflows {
         /** @param rest where an earlier run of the workflow stopped; null for the first */
         @WorkflowMethod
         TrainResult trainModel(Object request, @Nullable TrainingRequest rest);
+    }
+
+    /** {@link io.flowcut.workflows.api.SelfTrain}. */
+    @WorkflowInterface
+    public interface SelfTrain extends SelfTrainControls {
+        @WorkflowMethod
+        SelfTrainResult selfTrain(Object request);
     }
 }

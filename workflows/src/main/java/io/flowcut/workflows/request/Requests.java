@@ -18,8 +18,12 @@ final class Requests {
     private Requests() {}
 
     static ActivityStubs<RequestActivities> activities() {
+        return activities(RequestActivities.class);
+    }
+
+    static <A> ActivityStubs<A> activities(Class<A> type) {
         return new ActivityStubs<>(
-                RequestActivities.class,
+                type,
                 ActivityOptions.newBuilder()
                         .setTaskQueue(TaskQueues.CPU)
                         .setStartToCloseTimeout(Duration.ofHours(12))

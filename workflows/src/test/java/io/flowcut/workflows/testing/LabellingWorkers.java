@@ -12,6 +12,7 @@ import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.dataset.DatasetWorkflowImpl;
 import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
+import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.training.TrainingWorkflowImpl;
 import io.flowcut.workflows.upgrade.NewerWorker;
 import io.flowcut.workflows.video.VideoWorkflow;
@@ -114,6 +115,7 @@ public final class LabellingWorkers {
                     AssemblyWorkflowImpl.class,
                     TrainingWorkflowImpl.class,
                     AssembleDatasetImpl.class,
+                    SelfTrainImpl.class,
                     LabelVideosImpl.class);
             WorkflowReplayer.replayWorkflowExecution(history, worker);
         }

@@ -38,6 +38,7 @@ class ReplayTest {
         "dataset-hands-over, dataset",
         "dataset-carried-video, dataset",
         "label-videos, labels",
+        "self-train, loop",
         "3738127/assemble-dataset, dataset",
         "a956d5a/dataset-adopts, dataset",
         "a956d5a/video-cancelled-with-attributes, video",

@@ -16,6 +16,8 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
+import io.flowcut.workflows.api.SelfTrainControls;
+import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.api.TrainRequest;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -56,7 +58,8 @@ public class PayloadTypesTest {
             "VideoActivities$ObjectsFound.promptsToFollow");
 
     /** Users write these, and a typing error is refused. */
-    private static final Set<Class<?>> REQUESTS = Set.of(LabelRequest.class, AssembleRequest.class, TrainRequest.class);
+    private static final Set<Class<?>> REQUESTS =
+            Set.of(LabelRequest.class, AssembleRequest.class, TrainRequest.class, SelfTrainRequest.class);
 
     private static final Set<Class<?>> NO_PAYLOADS =
             Set.of(ActivityStubs.class, WorkflowStatus.Details.class, Plan.class, Plan.Traits.class);
@@ -183,6 +186,8 @@ public class PayloadTypesTest {
     @Test
     void thereIsNoSignalThatAnOlderWorkerWouldPassOver() throws IOException {
         assertThat(CLASSES.stream()
+                        // No release knows its workflow, so none takes its signals.
+                        .filter(type -> type != SelfTrainControls.class)
                         .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                         .filter(method -> method.isAnnotationPresent(SignalMethod.class))
                         .map(PayloadTypesTest::name))

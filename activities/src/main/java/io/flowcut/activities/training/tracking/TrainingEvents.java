@@ -68,7 +68,11 @@ final class TrainingEvents {
      * for an application may use one id for many requests.
      */
     String key() {
-        return WorkflowIds.training(training) + "-" + state.first().digest().substring(0, DIGEST_DIGITS);
+        return key(training, state.first());
+    }
+
+    static String key(TrainingRequest training, TrainingData data) {
+        return WorkflowIds.training(training) + "-" + data.digest().substring(0, DIGEST_DIGITS);
     }
 
     RunStarted started() {
@@ -88,8 +92,11 @@ final class TrainingEvents {
     }
 
     private String name() {
-        return "train " + training.name() + ": " + state.first().name() + ", "
-                + state.first().segments() + " segments";
+        return name(training, state.first());
+    }
+
+    static String name(TrainingRequest training, TrainingData data) {
+        return "train " + training.name() + ": " + data.name() + ", " + data.segments() + " segments";
     }
 
     private Map<String, String> tags(TrainingData data) {

@@ -12,6 +12,7 @@ import io.flowcut.activities.training.tracking.TrackingServer.WorkflowRun;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingException;
@@ -20,6 +21,7 @@ import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
+import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.TrainingRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,6 +57,11 @@ public final class TrainingTracker {
         this.backend = backend;
         this.store = store;
         this.files = files;
+    }
+
+    /** The run that a training on a dataset has, or will have. */
+    public static LinkedRun run(TrainingRequest training, TrainingData data, String experiment) {
+        return new LinkedRun(TrainingEvents.name(training, data), experiment, TrainingEvents.key(training, data));
     }
 
     /** @param alive to be called now and then; throws when the work shall stop */

@@ -1,0 +1,142 @@
+package io.flowcut.worker.cli;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.run.Job;
+import io.flowcut.worker.run.JobOutput;
+import io.flowcut.worker.run.SelfTrainingJob;
+import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.api.Comparison;
+import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.api.SelfTrainResult;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "self-train",
+        description = {
+            "Label videos, train a model on these pseudo-labels, and label the videos again with the model.",
+            "",
+            "Writes labels/, dataset/, training/ and predicted/ into the output folder, as label, dataset assemble, train and predict do, and"
+                    + " comparison.json, which says what the model added and dropped. The options for the detector, prompts, classes and preset"
+                    + " apply to the first labels; ranges and regions apply to both. The same command resumes after a stop, and after you have"
+                    + " corrected labels/ it trains on your corrections.",
+            "",
+            "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the run is a job on that service. This process works on it, and other"
+                    + " workers may join; storage.uri must then name a store that all of them share."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  flowcut self-train videos/ --out out/loop",
+            "  flowcut self-train videos/ --out out/street --detector detr-resnet-50 --classes person --set training.steps=1000",
+            "",
+            "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."
+        })
+final class SelfTrainCommand extends BaseCommand {
+    private static final int LISTED_VIDEOS = 20;
+
+    @Mixin
+    private VideoOptions videos;
+
+    @Option(
+            names = {"-o", "--out"},
+            required = true,
+            paramLabel = "DIR",
+            description = "Folder for the outputs of all stages, or s3://bucket/prefix.")
+    private String out;
+
+    @Option(
+            names = "--register",
+            paramLabel = "MODEL",
+            description =
+                    "Name of the model in MLflow's registry that this one becomes a version of; default: flowcut.")
+    private String register = "flowcut";
+
+    @Mixin
+    private ConfigOptions config;
+
+    @Mixin
+    private OutputOptions output;
+
+    @Mixin
+    private TemporalOptions temporal;
+
+    @Override
+    public Integer call() {
+        SelfTrainingJob job = new SelfTrainingJob(
+                videos.inputs(),
+                videos.name().orElseGet(JobOutput.of(out)::name),
+                Optional.of(register).filter(model -> !model.isBlank()));
+        FlowCutConfig loaded = loadWithModel(config, videos.settings(), storage -> Job.store(storage, out));
+        loaded.training().checkSizes();
+        program().tracking().artifactTrouble().ifPresent(this::note);
+        return run(job, loaded, out, temporal.services(environment()), output, this::report);
+    }
+
+    private int report(SelfTrainResult result) {
+        if (!output.quiet) {
+            print(result);
+        }
+        if (output.json) {
+            terminal().json(Json.COMPACT.convertValue(result, new TypeReference<Map<String, Object>>() {}));
+        }
+        return result.state().equals("done") ? ExitCode.DONE : ExitCode.DONE_WITH_SKIPPED_VIDEOS;
+    }
+
+    private void print(SelfTrainResult result) {
+        PrintWriter text = terminal().out();
+        print("first labels", result.labels());
+        text.println("model: " + Location.of(result.training().model()));
+        print("the model's labels", result.predicted());
+
+        Comparison comparison = result.comparison();
+        terminal().printf("%n%23s  %29s%n", "TRACKS", "MASKS");
+        String row = "%7s %7s %7s  %9s %9s %9s  %s%n";
+        terminal().printf(row, "ADDED", "DROPPED", "KEPT", "ADDED", "DROPPED", "KEPT", "VIDEO");
+        List<Comparison.Video> rows = new ArrayList<>(
+                comparison.videos().stream().limit(LISTED_VIDEOS).toList());
+        rows.add(new Comparison.Video(
+                comparison.videos().size() > LISTED_VIDEOS ? "(all, also those not listed)" : "(all)",
+                comparison.total()));
+        for (Comparison.Video video : rows) {
+            Comparison.Counts counts = video.counts();
+            terminal()
+                    .printf(
+                            row,
+                            counts.addedTracks(),
+                            counts.droppedTracks(),
+                            counts.keptTracks(),
+                            counts.addedMasks(),
+                            counts.droppedMasks(),
+                            counts.keptMasks(),
+                            video.videoId());
+        }
+        text.println();
+        result.warnings().forEach(warning -> text.println("warning: " + warning));
+        Stream.concat(result.labels().failures().stream(), result.predicted().failures().stream())
+                .distinct()
+                .forEach(failure -> text.println("skipped " + failure.videoId() + ": " + failure.message()));
+        result.runUrl().ifPresent(url -> text.println("MLflow: " + url));
+        text.println("comparison: " + Location.of(comparison.file()));
+    }
+
+    private void print(String title, LabelResult labels) {
+        terminal()
+                .printf(
+                        "%s: %s in %s, %s%n",
+                        title,
+                        Markdown.count(labels.counts().masks(), "mask"),
+                        Markdown.count(labels.counts().tracks(), "track"),
+                        Location.of(labels.annotations()).parent());
+    }
+}

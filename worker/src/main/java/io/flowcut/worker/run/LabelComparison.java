@@ -1,0 +1,135 @@
+package io.flowcut.worker.run;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flowcut.activities.dataset.Outcomes;
+import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.evaluation.LabelChanges;
+import io.flowcut.activities.matching.MaskSpill;
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.storage.Storage;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.api.Comparison;
+import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.SelfTrainStage;
+import io.flowcut.workflows.video.VideoResult;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares the two label outputs of a self-training, each with its corrections, one video at a time. */
+public final class LabelComparison {
+    /** Bounds the payload of the result. */
+    private static final int MOST_LISTED = 100;
+
+    private final Storage storage;
+    private final Location output;
+    private final Labels first;
+    private final Labels predicted;
+
+    /**
+     * A video in comparison.json.
+     *
+     * @param added numbers of tracks in the model's labels
+     * @param dropped numbers of tracks in the first labels
+     */
+    private record Entry(String videoId, Comparison.Counts counts, List<Integer> added, List<Integer> dropped) {}
+
+    private record Labels(Location root, ArtifactRef found, CheckedTracks checked) {
+        static Labels of(CorrectedOutput output) {
+            CorrectedOutput.Start start = output.start();
+            return new Labels(output.root(), start.found(), output.corrections(start));
+        }
+    }
+
+    /** @param output the output folder of the self-training */
+    public LabelComparison(FlowCutConfig config, Storage storage, Location output) {
+        this.storage = storage;
+        this.output = output;
+        first = Labels.of(new CorrectedOutput(
+                config, output.resolve(SelfTrainStage.LABEL.folder()).toString(), storage));
+        predicted = Labels.of(new CorrectedOutput(
+                config, output.resolve(SelfTrainStage.PREDICT.folder()).toString(), storage));
+    }
+
+    /** Writes comparison.json, and beside both labels what their reviews need. */
+    public Comparison write(StepProgress progress) {
+        FileSystem files = storage.files();
+        Location file = output.resolve(OutputNames.COMPARISON);
+        Comparison.Counts total = Comparison.Counts.NONE;
+        List<Comparison.Video> listed = new ArrayList<>();
+        StepProgress frames = progress.tally("frames compared");
+        try (FileSystem.Draft all = files.create(file);
+                FileSystem.Draft dropped = files.create(first.root().resolve(OutputNames.COMPARED));
+                FileSystem.Draft added = files.create(predicted.root().resolve(OutputNames.COMPARED))) {
+            try (JsonGenerator json = Json.COMPACT.createGenerator(all.stream()).useDefaultPrettyPrinter()) {
+                json.writeStartObject();
+                json.writeArrayFieldStart("videos");
+                // Both stages had the same list of videos, and have an outcome for each.
+                Outcomes outcomes = new Outcomes(storage.artifacts());
+                Iterator<VideoOutcome> ones = outcomes.from(0, first.found()).iterator();
+                Iterator<VideoOutcome> others =
+                        outcomes.from(0, predicted.found()).iterator();
+                while (ones.hasNext() && others.hasNext()) {
+                    Optional<VideoResult> before = ones.next().result();
+                    Optional<VideoResult> after = others.next().result();
+                    if (before.isEmpty()
+                            || after.isEmpty()
+                            || !before.get()
+                                    .info()
+                                    .digest()
+                                    .equals(after.get().info().digest())) {
+                        continue;
+                    }
+                    LabelChanges changes = compare(before.get(), after.get(), frames);
+                    String id = after.get().info().source().videoId();
+                    json.writePOJO(new Entry(id, changes.counts(), changes.added(), changes.dropped()));
+                    dropped.stream()
+                            .write(Json.line(ComparedTracks.Line.of(before.get(), "dropped", changes.before())));
+                    added.stream().write(Json.line(ComparedTracks.Line.of(after.get(), "added", changes.after())));
+                    total = total.plus(changes.counts());
+                    if (listed.size() < MOST_LISTED) {
+                        listed.add(new Comparison.Video(id, changes.counts()));
+                    }
+                }
+                json.writeEndArray();
+                json.writePOJOField("total", total);
+                json.writeEndObject();
+                json.writeRaw('\n');
+            }
+            dropped.commit();
+            added.commit();
+            all.commit();
+        } catch (IOException e) {
+            throw FlowCutException.storage(file.toString(), "cannot be written: " + e.getMessage(), e);
+        }
+        return new Comparison(total, listed, file.uri());
+    }
+
+    private LabelChanges compare(VideoResult before, VideoResult after, StepProgress progress) {
+        try (MaskSpill spill = new MaskSpill(storage.artifacts().spills(), () -> {})) {
+            // A person may have drawn in frames that the model did not look at.
+            return LabelChanges.of(
+                    tracks(first, before, spill),
+                    tracks(predicted, after, spill),
+                    after.info().labelled().frames(),
+                    progress);
+        }
+    }
+
+    private List<Track> tracks(Labels labels, VideoResult video, MaskSpill spill) {
+        List<Track> found = VideoTracks.read(storage.artifacts(), video, spill).tracks();
+        return labels.checked().has(video.info())
+                ? labels.checked().of(video.info()).apply(found)
+                : found;
+    }
+}

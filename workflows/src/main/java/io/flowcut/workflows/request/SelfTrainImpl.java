@@ -1,0 +1,178 @@
+package io.flowcut.workflows.request;
+
+import io.flowcut.workflows.ActivityStubs;
+import io.flowcut.workflows.GpuUse;
+import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.WorkflowStatus.Details;
+import io.flowcut.workflows.api.AssembleResult;
+import io.flowcut.workflows.api.Comparison;
+import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.api.SelfTrainResult;
+import io.flowcut.workflows.api.TrainResult;
+import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.request.SelfTrainActivities.Stages;
+import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
+import io.flowcut.workflows.training.TrackingActivities;
+import io.flowcut.workflows.training.TrackingActivities.Tracked;
+import io.temporal.api.enums.v1.WorkflowIdReusePolicy;
+import io.temporal.failure.ActivityFailure;
+import io.temporal.failure.ApplicationFailure;
+import io.temporal.failure.CanceledFailure;
+import io.temporal.failure.TemporalFailure;
+import io.temporal.workflow.CancellationScope;
+import io.temporal.workflow.ChildWorkflowOptions;
+import io.temporal.workflow.ChildWorkflowStub;
+import io.temporal.workflow.Promise;
+import io.temporal.workflow.SignalExternalWorkflowException;
+import io.temporal.workflow.Workflow;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+
+/** Runs the stages of a self-training as child workflows, and compares the labels of the last one with those of the first. */
+public final class SelfTrainImpl implements RequestWorkflows.SelfTrain {
+    private static final Logger LOG = Workflow.getLogger(SelfTrainImpl.class);
+    private static final int STAGES = SelfTrainStage.values().length;
+
+    private final ActivityStubs<SelfTrainActivities> activities = Requests.activities(SelfTrainActivities.class);
+    private final WorkflowStatus status = new WorkflowStatus(this::details);
+    private String title = "Self-training";
+    private Optional<SelfTrainStage> finished = Optional.empty();
+    private int done;
+
+    @Override
+    public SelfTrainResult selfTrain(Object request) {
+        return Requests.run(() -> {
+            Stages stages =
+                    activities.to("Check the request and find its videos").openSelfTraining(request);
+            title = "Self-training " + Markdown.code(stages.name());
+            status.begin(Optional.of(stages.name()), stages.labels().request().searchAttributes());
+            try {
+                SelfTrainResult result = run(request, stages);
+                status.end("done");
+                return result;
+            } catch (TemporalFailure e) {
+                FailureCause cause = FailureCause.of(e);
+                TrackingActivities.Stage end = CancellationScope.current().isCancelRequested()
+                        ? TrackingActivities.Stage.KILLED
+                        : TrackingActivities.Stage.FAILED;
+                Workflow.newDetachedCancellationScope(() ->
+                                track(new StagesReached(stages, finished, Optional.empty(), end, cause.message())))
+                        .run();
+                CancellationScope.throwCanceled();
+                status.end("failed");
+                throw ApplicationFailure.newNonRetryableFailureWithCause(cause.message(), cause.type(), e);
+            }
+        });
+    }
+
+    private SelfTrainResult run(Object request, Stages stages) {
+        LabelResult labels = child(stages, SelfTrainStage.LABEL, LabelResult.class, request, stages.labels());
+        AssembleResult dataset = child(stages, SelfTrainStage.ASSEMBLE, AssembleResult.class, stages.assembly());
+        TrainResult training = child(stages, SelfTrainStage.TRAIN, TrainResult.class, request, stages.training());
+        OpenedLabels again = activities.to("List the videos for the model").openPrediction(stages);
+        LabelResult predicted = child(stages, SelfTrainStage.PREDICT, LabelResult.class, request, again);
+
+        status.stage("compare");
+        status.awaitRunning();
+        Comparison comparison =
+                activities.to("Compare the model's labels with the first ones").compareLabels(stages);
+        Tracked tracked = track(new StagesReached(
+                stages, finished, Optional.of(comparison.total()), TrackingActivities.Stage.FINISHED, ""));
+        List<String> warnings = Stream.of(
+                        labels.warnings(),
+                        dataset.warnings(),
+                        training.warnings(),
+                        predicted.warnings(),
+                        tracked.trouble().stream().toList())
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+        String state = labels.counts().skippedVideos() > 0 ? labels.state() : predicted.state();
+        return new SelfTrainResult(state, labels, dataset, training, predicted, comparison, tracked.runUrl(), warnings);
+    }
+
+    private <R> R child(Stages stages, SelfTrainStage stage, Class<R> type, Object... arguments) {
+        status.stage(stage.label());
+        track(new StagesReached(stages, finished, Optional.empty(), TrackingActivities.Stage.RUNNING, ""));
+        status.awaitRunning();
+        String id = stage.workflowId(Workflow.getInfo().getWorkflowId());
+        ChildWorkflowStub child = Workflow.newUntypedChildWorkflowStub(
+                stage.workflowType(),
+                ChildWorkflowOptions.newBuilder()
+                        .setWorkflowId(id)
+                        .setWorkflowIdReusePolicy(WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE)
+                        .setStaticSummary("The stage " + stage.label() + " of " + Markdown.code(stages.name()))
+                        .build());
+        Promise<R> result = child.executeAsync(type, arguments);
+        // An assembly is short, and cannot be paused.
+        if (stage != SelfTrainStage.ASSEMBLE) {
+            child.getExecution().get();
+            forwardPauses(id, result);
+        }
+        R made = result.get();
+        finished = Optional.of(stage);
+        done++;
+        return made;
+    }
+
+    /** Returns when the child has ended, or is being cancelled with this workflow. */
+    private void forwardPauses(String child, Promise<?> result) {
+        try {
+            for (boolean paused = false; ; paused = !paused) {
+                boolean told = paused;
+                Workflow.await(() -> result.isCompleted() || status.paused() != told);
+                if (result.isCompleted()) {
+                    return;
+                }
+                // By its id alone, for it may have continued as new.
+                Workflow.newUntypedExternalWorkflowStub(child).signal(told ? "resume" : "pause");
+            }
+        } catch (CanceledFailure | SignalExternalWorkflowException e) {
+            LOG.debug("{} is ending, and its result says how: {}", child, e.toString());
+        }
+    }
+
+    /** That MLflow was not told is no reason to fail. */
+    private Tracked track(StagesReached reached) {
+        try {
+            return activities.to("Update the MLflow run").trackSelfTraining(reached);
+        } catch (ActivityFailure e) {
+            CancellationScope.throwCanceled();
+            return new Tracked(
+                    Optional.empty(),
+                    Optional.of("tracking: " + FailureCause.of(e).message()));
+        }
+    }
+
+    private Details details() {
+        return new Details(
+                title,
+                0,
+                0,
+                "stage",
+                List.of("Finished: " + done + " of " + STAGES
+                        + " stages (child workflows show their progress and time left)"));
+    }
+
+    @Override
+    public Progress progress() {
+        // The stages take such different times that their number says nothing of the time left.
+        Progress now = status.progress(0, 0, 0, 0, 0);
+        return new Progress(now.stage(), now.state(), done, STAGES, 0, -1, 0, 0, GpuUse.NONE);
+    }
+
+    @Override
+    public void pause() {
+        status.pause();
+    }
+
+    @Override
+    public void resume() {
+        status.resume();
+    }
+}

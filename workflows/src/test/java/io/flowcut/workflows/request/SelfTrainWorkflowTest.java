@@ -1,0 +1,287 @@
+package io.flowcut.workflows.request;
+
+import static io.flowcut.workflows.testing.LabellingWorkers.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.flowcut.workflows.GpuUse;
+import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.api.AssembleRequest;
+import io.flowcut.workflows.api.AssembleResult;
+import io.flowcut.workflows.api.Comparison;
+import io.flowcut.workflows.api.SelfTrain;
+import io.flowcut.workflows.api.SelfTrainRequest;
+import io.flowcut.workflows.api.SelfTrainResult;
+import io.flowcut.workflows.api.TrainModel;
+import io.flowcut.workflows.api.TrainResult;
+import io.flowcut.workflows.assembly.AssemblyResult;
+import io.flowcut.workflows.config.DatasetConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.request.SelfTrainActivities.Stages;
+import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
+import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.LabellingWorkers;
+import io.flowcut.workflows.training.TrackingActivities.Tracked;
+import io.flowcut.workflows.training.TrainingProgress;
+import io.flowcut.workflows.training.TrainingRequest;
+import io.temporal.api.history.v1.HistoryEvent;
+import io.temporal.client.WorkflowClient;
+import io.temporal.client.WorkflowException;
+import io.temporal.client.WorkflowFailedException;
+import io.temporal.client.WorkflowOptions;
+import io.temporal.client.WorkflowStub;
+import io.temporal.failure.ApplicationFailure;
+import io.temporal.failure.CanceledFailure;
+import io.temporal.testing.TestWorkflowEnvironment;
+import io.temporal.testing.TestWorkflowExtension;
+import io.temporal.workflow.Workflow;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A self-training with the real workflow of labelling, and stand-ins for those of assembly and training. */
+@Timeout(120)
+class SelfTrainWorkflowTest {
+    private static final String ID = "loop";
+    private static final SelfTrainRequest REQUEST = new SelfTrainRequest(List.of("/videos"), "/loop");
+    private static final Comparison.Counts CHANGES = new Comparison.Counts(3, 1, 2, 30, 10, 20);
+
+    @RegisterExtension
+    static final TestWorkflowExtension TEMPORAL =
+            TestWorkflowExtension.newBuilder().setDoNotStart(true).build();
+
+    private final FakeStages stages = new FakeStages();
+
+    static final class FakeStages implements SelfTrainActivities {
+        private final List<String> calls = new CopyOnWriteArrayList<>();
+        private volatile String training = "quick";
+
+        private static OpenedLabels labels(String folder) {
+            return new OpenedLabels(
+                    LabellingWorkers.request(1, DatasetConfig.DEFAULT), "file:/loop/" + folder, folder, 1);
+        }
+
+        @Override
+        public Stages openSelfTraining(Object request) {
+            return new Stages(
+                    "loop",
+                    "file:/loop/",
+                    ID,
+                    Map.of(),
+                    labels("labels"),
+                    new AssembleRequest(List.of("file:/loop/labels"), "file:/loop/dataset"),
+                    new TrainingRequest(
+                            training,
+                            "file:/loop/dataset",
+                            "file:/loop/training",
+                            TrainingConfig.DEFAULT,
+                            Optional.empty(),
+                            false,
+                            Optional.empty()),
+                    PipelineConfig.DEFAULT);
+        }
+
+        @Override
+        public OpenedLabels openPrediction(Stages opened) {
+            return labels("predicted");
+        }
+
+        @Override
+        public Comparison compareLabels(Stages opened) {
+            return new Comparison(CHANGES, List.of(), "file:/loop/comparison.json");
+        }
+
+        @Override
+        public Tracked trackSelfTraining(StagesReached reached) {
+            calls.add((reached.finished().map(SelfTrainStage::label).orElse("") + " " + reached.state() + " "
+                            + reached.cause())
+                    .strip());
+            return new Tracked(Optional.of("http://mlflow/run"), Optional.empty());
+        }
+    }
+
+    public static final class FakeAssembly implements RequestWorkflows.AssembleDataset {
+        @Override
+        public AssembleResult assembleDataset(Object request) {
+            AssemblyResult.Split split = new AssemblyResult.Split(1, 1, 1, 1);
+            return new AssembleResult(
+                    "done",
+                    "file:/loop/dataset",
+                    "",
+                    split,
+                    split,
+                    AssemblyResult.Dropped.NONE,
+                    List.of("few segments"));
+        }
+
+        @Override
+        public Progress progress() {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    /** Its name says what it does. A long one continues as new, and then ends when it has been paused and resumed. */
+    public static final class FakeTraining implements RequestWorkflows.TrainModel {
+        private String state = "starting";
+
+        @Override
+        public TrainResult trainModel(Object request, TrainingRequest rest) {
+            if (rest.name().equals("diverging")) {
+                throw ErrorType.toFailure(new FlowCutException(ErrorType.DIVERGED, "the loss is not finite"));
+            }
+            if (rest.name().equals("long")) {
+                if (Workflow.getInfo().getContinuedExecutionRunId().isEmpty()) {
+                    Workflow.continueAsNew(request, rest);
+                }
+                state = "running";
+                Workflow.await(() -> state.equals("resumed"));
+            }
+            return new TrainResult(
+                    "done", "file:/loop/training/model/", 1, Optional.empty(), Optional.empty(), List.of());
+        }
+
+        @Override
+        public Progress progress() {
+            return new Progress("train", state, 0, 0, 0, -1, 0, 0, GpuUse.NONE);
+        }
+
+        @Override
+        public TrainingProgress training() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void pause() {
+            state = "paused";
+        }
+
+        @Override
+        public void resume() {
+            state = "resumed";
+        }
+    }
+
+    private SelfTrain start(TestWorkflowEnvironment environment, String training) {
+        stages.training = training;
+        environment
+                .newWorker(TaskQueues.CPU, LabellingWorkers.patient().build())
+                .registerWorkflowImplementationTypes(SelfTrainImpl.class, FakeAssembly.class, FakeTraining.class);
+        SelfTrain workflow = LabellingWorkers.start(
+                        environment, new FakeSteps(), new LabelVideosTest.FakeRequests(), stages)
+                .client()
+                .newWorkflowStub(
+                        SelfTrain.class,
+                        WorkflowOptions.newBuilder()
+                                .setTaskQueue(TaskQueues.CPU)
+                                .setWorkflowId(ID)
+                                .build());
+        WorkflowClient.start(workflow::selfTrain, REQUEST);
+        return workflow;
+    }
+
+    private static void awaitTraining(TestWorkflowEnvironment environment, String state) {
+        TrainModel training = environment.getWorkflowClient().newWorkflowStub(TrainModel.class, ID + "/training");
+        await(() -> {
+            try {
+                return training.progress().state().equals(state);
+            } catch (WorkflowException e) {
+                // It has not started yet, or continues as new.
+                return false;
+            }
+        });
+    }
+
+    private SelfTrainResult runWithAPause(TestWorkflowEnvironment environment) {
+        SelfTrain workflow = start(environment, "long");
+        await(() -> stages.calls.size() == 3);
+        awaitTraining(environment, "running");
+
+        workflow.pause();
+        awaitTraining(environment, "paused");
+        assertThat(workflow.progress())
+                .extracting(Progress::stage, Progress::state, Progress::done, Progress::total)
+                .containsExactly("train", "paused", 2L, 4L);
+        workflow.resume();
+        return WorkflowStub.fromTyped(workflow).getResult(SelfTrainResult.class);
+    }
+
+    @Test
+    void theStagesAreChildrenInTheirOrderAndAPauseReachesTheOneAtWork(TestWorkflowEnvironment environment) {
+        SelfTrainResult result = runWithAPause(environment);
+
+        assertThat(environment
+                        .getWorkflowClient()
+                        .streamHistory(ID)
+                        .filter(HistoryEvent::hasChildWorkflowExecutionCompletedEventAttributes)
+                        .map(event -> event.getChildWorkflowExecutionCompletedEventAttributes()
+                                .getWorkflowExecution()
+                                .getWorkflowId()))
+                .containsExactly("loop/labels", "loop/dataset", "loop/training", "loop/predicted");
+        assertThat(stages.calls)
+                .containsExactly("RUNNING", "label RUNNING", "assemble RUNNING", "train RUNNING", "predict FINISHED");
+        assertThat(result.state()).isEqualTo("done");
+        assertThat(result.comparison().total()).isEqualTo(CHANGES);
+        assertThat(result.warnings()).containsExactly("few segments");
+        assertThat(result.runUrl()).contains("http://mlflow/run");
+    }
+
+    @Test
+    void cancellingItCancelsTheStageAtWorkAndEndsTheRun(TestWorkflowEnvironment environment) {
+        WorkflowStub workflow = WorkflowStub.fromTyped(start(environment, "long"));
+        await(() -> stages.calls.size() == 3);
+        awaitTraining(environment, "running");
+
+        workflow.cancel();
+
+        assertThat(catchThrowableOfType(WorkflowFailedException.class, () -> workflow.getResult(Object.class)))
+                .hasCauseInstanceOf(CanceledFailure.class);
+        assertThat(environment.getWorkflowClient().streamHistory(ID))
+                .anyMatch(HistoryEvent::hasChildWorkflowExecutionCanceledEventAttributes);
+        assertThat(stages.calls).last().isEqualTo("assemble KILLED cancelled");
+    }
+
+    @Test
+    void aStageThatFailsFailsItWithItsOwnLine(TestWorkflowEnvironment environment) {
+        WorkflowStub workflow = WorkflowStub.fromTyped(start(environment, "diverging"));
+
+        WorkflowFailedException failed =
+                catchThrowableOfType(WorkflowFailedException.class, () -> workflow.getResult(Object.class));
+
+        assertThat(failed.getCause()).isInstanceOfSatisfying(ApplicationFailure.class, cause -> {
+            assertThat(cause.getOriginalMessage()).isEqualTo("the loss is not finite");
+            assertThat(cause.getType()).isEqualTo("Diverged");
+        });
+        assertThat(stages.calls).last().isEqualTo("assemble FAILED the loss is not finite");
+    }
+
+    /** No test: writes the history that is replayed. */
+    @Test
+    @EnabledIfSystemProperty(named = "flowcut.record", matches = "true")
+    void record(TestWorkflowEnvironment environment) throws IOException {
+        runWithAPause(environment);
+        try (OutputStream out = new GZIPOutputStream(
+                Files.newOutputStream(Path.of("src/test/resources/histories/self-train.json.gz")))) {
+            out.write(environment
+                    .getWorkflowClient()
+                    .fetchHistory(ID)
+                    .toJson(true)
+                    .getBytes(StandardCharsets.UTF_8));
+        }
+    }
+}
