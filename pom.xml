@@ -6,7 +6,7 @@
 
   <groupId>io.flowcut</groupId>
   <artifactId>flowcut</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>FlowCut</name>
   <description>Unlabelled video into instance labels, as durable Temporal workflows.</description>
@@ -25,6 +25,8 @@
   </modules>
 
   <properties>
+    <!-- FlowCut's version. -->
+    <revision>0.2.0</revision>
     <maven.compiler.release>17</maven.compiler.release>
     <tests.groups/>
     <tests.forks>2</tests.forks>
@@ -67,6 +69,7 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <jqwik.version>1.9.3</jqwik.version>
+    <victools.version>4.38.0</victools.version>
     <aws.version>2.54.2</aws.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
@@ -483,6 +486,26 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
+      <!-- Writes the version into the POMs that are installed and deployed. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <executions>
+          <execution>
+            <id>version-in-the-pom</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -573,6 +596,52 @@
         </plugins>
       </build>
     </profile>
+    <!-- Sources and Javadoc beside each jar; tools/release uses it. -->
+    <profile>
+      <id>documented</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+                <configuration>
+                  <!-- They are in the jar itself, and most of their size is networks. -->
+                  <excludeResources>true</excludeResources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <doclint>none</doclint>
+                  <quiet>true</quiet>
+                  <use>false</use>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                  <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                  <bottom>Only the types that docs/applications.md calls public stay compatible across releases.</bottom>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- What is in the program, and under which licences (docs/security.md). -->
       <id>supply-chain</id>
@@ -612,7 +681,7 @@
               </execution>
             </executions>
             <configuration>
-              <excludedScopes>test,provided</excludedScopes>
+              <excludedScopes>test</excludedScopes>
               <excludedGroups>io\.flowcut</excludedGroups>
             </configuration>
           </plugin>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.flowcut</groupId>
     <artifactId>flowcut</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>flowcut-activities</artifactId>

@@ -1,8 +1,8 @@
 # syntax=docker/dockerfile:1
 # FlowCut's image where there is a container daemon; worker/image/build.py makes the same for CPUs without one.
 #
-#   docker build -f worker/Dockerfile --target cpu  -t registry.example.com/flowcut:0.1.0-cpu .
-#   docker build -f worker/Dockerfile --target cuda -t registry.example.com/flowcut:0.1.0-cuda .
+#   docker build -f worker/Dockerfile --target cpu  -t registry.example.com/flowcut:VERSION-cpu .
+#   docker build -f worker/Dockerfile --target cuda -t registry.example.com/flowcut:VERSION-cuda .
 #
 # Neither target was built where this was written: no daemon, no registry and no GPU was there. CI builds and runs the same
 # file system by worker/image/build.py.

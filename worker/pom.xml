@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.flowcut</groupId>
     <artifactId>flowcut</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>flowcut-worker</artifactId>
@@ -255,6 +255,9 @@
                   <goal>single</goal>
                 </goals>
                 <configuration>
+                  <finalName>flowcut-${project.version}</finalName>
+                  <!-- It is too large for a Maven repository. -->
+                  <attach>false</attach>
                   <descriptors>
                     <descriptor>src/main/assembly/release.xml</descriptor>
                   </descriptors>
@@ -264,6 +267,19 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- The archive and the image have PyTorch beside the class path, so the bill of materials must list it. -->
+      <id>supply-chain</id>
+      <dependencies>
+        <dependency>
+          <groupId>ai.djl.pytorch</groupId>
+          <artifactId>pytorch-native-cpu</artifactId>
+          <version>${pytorch.version}</version>
+          <classifier>${pytorch.platform}</classifier>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
     </profile>
     <profile>
       <!-- Where tests are skipped, as by the launcher, the jars of the tests are not made, and must not be asked for. -->

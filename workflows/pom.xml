@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.flowcut</groupId>
     <artifactId>flowcut</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>flowcut-workflows</artifactId>
@@ -31,6 +31,12 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.victools</groupId>
+      <artifactId>jsonschema-generator</artifactId>
+      <version>${victools.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,3 +1,4 @@
+# Needs the variables MAVEN_URL and REGISTRY, and the secrets MAVEN_USER, MAVEN_PASSWORD, REGISTRY_USER and REGISTRY_PASSWORD.
 name: Release
 on:
   push:
@@ -5,10 +6,43 @@ on:
 permissions:
   contents: write
 jobs:
-  archive:
+  release:
+    runs-on: ubuntu-24.04
+    # The image is made of Debian's packages, and its build mounts folders.
+    container:
+      image: debian:12
+      options: --privileged
+    env:
+      MAVEN_URL: ${{ vars.MAVEN_URL }}
+      REGISTRY: ${{ vars.REGISTRY }}
+    steps:
+      - run: apt-get update -q && apt-get install -qy openjdk-17-jdk-headless curl gh git python3 skopeo unzip
+      - uses: actions/checkout@v4
+      - uses: azure/setup-helm@v4
+        with:
+          version: v3.22.0
+      - run: git config --global --add safe.directory '*' && tools/release
+      - name: The tag names this version
+        run: test -f "target/release/flowcut-${GITHUB_REF_NAME#v}-image.tar"
+      - name: Publish
+        run: |
+          printenv REGISTRY_PASSWORD | skopeo login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}"
+          printenv REGISTRY_PASSWORD | helm registry login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}"
+          echo '<settings><servers><server><id>flowcut</id><username>${env.MAVEN_USER}</username>
+            <password>${env.MAVEN_PASSWORD}</password></server></servers></settings>' >"$RUNNER_TEMP/settings.xml"
+          MAVEN_ARGS="--settings $RUNNER_TEMP/settings.xml" tools/publish "$MAVEN_URL" "$REGISTRY"
+          gh release create "$GITHUB_REF_NAME" --generate-notes $(find target/release -maxdepth 1 -type f)
+        env:
+          GH_TOKEN: ${{ github.token }}
+          MAVEN_USER: ${{ secrets.MAVEN_USER }}
+          MAVEN_PASSWORD: ${{ secrets.MAVEN_PASSWORD }}
+          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+  other-archives:
+    needs: release
     strategy:
       matrix:
-        runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-14]
+        runner: [ubuntu-24.04-arm, macos-14]
     runs-on: ${{ matrix.runner }}
     steps:
       - uses: actions/checkout@v4
@@ -18,10 +52,11 @@ jobs:
           java-version: 17
           cache: maven
       - run: ./mvnw -B -ntp -Prelease -Dmaven.test.skip=true package
-      - run: tar -xzf worker/target/flowcut-worker-*.tar.gz && flowcut-*/flowcut demo
-      - run: gh release create "$GITHUB_REF_NAME" --generate-notes || true
-        env:
-          GH_TOKEN: ${{ github.token }}
-      - run: gh release upload "$GITHUB_REF_NAME" worker/target/flowcut-worker-*.tar.gz
+      - run: tar -xzf worker/target/flowcut-*.tar.gz && flowcut-*/flowcut demo
+      - run: |
+          archive=$(echo flowcut-*.tar.gz)
+          shasum -a 256 "$archive" >"$archive.sha256"
+          gh release upload "$GITHUB_REF_NAME" "$archive" "$archive.sha256"
+        working-directory: worker/target
         env:
           GH_TOKEN: ${{ github.token }}

@@ -2,7 +2,7 @@
 # scale to zero when there is nothing to do; a job with the default method starts none.
 image:
   repository: registry.example.com/flowcut
-  tag: 0.1.0-cpu
+  tag: 0.2.0-cpu
 config:
   storage:
     uri: s3://labels/flowcut
@@ -32,7 +32,7 @@ pools:
   gpu:
     queues: [gpu, training]
     image:
-      tag: 0.1.0-cuda
+      tag: 0.2.0-cuda
     javaOptions: ["-Xmx6g"]
     resources: &gpu
       requests:
@@ -66,7 +66,7 @@ pools:
   ondemand:
     enabled: true
     image:
-      tag: 0.1.0-cuda
+      tag: 0.2.0-cuda
     javaOptions: ["-Xmx6g"]
     resources: *gpu
     tolerations:

@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """Builds FlowCut's image as an OCI archive, with no container daemon and no base image from a registry.
 
+tools/release runs it. To build the image alone:
+
     ./flowcut --version
-    ./mvnw -f worker dependency:copy@pytorch dependency:copy@onnxruntime
+    ./mvnw -f worker dependency:copy@pytorch
     worker/image/build.py --out worker/target/image
 
 The file system is made of Debian's packages (C library and what the JVM links), a Java runtime that jlink cuts out of the
@@ -103,23 +105,26 @@ def java(root, home):
 
 
 def program(root):
-    """Copies the program as ./flowcut has built it."""
+    """Copies the program as ./flowcut has built it; returns its version."""
     jars = sorted(TARGET.glob("flowcut-worker-*.jar"))
-    jars = [jar for jar in jars if not jar.name.endswith(("-tests.jar", "-sources.jar"))]
+    jars = [jar for jar in jars if not jar.name.endswith(("-tests.jar", "-sources.jar", "-javadoc.jar"))]
     if len(jars) != 1 or not (TARGET / "lib").is_dir():
         sys.exit(f"image: no program in {TARGET}; ./flowcut --version builds it")
     if not (TARGET / "engines/pytorch").is_dir():
-        sys.exit(f"image: no engines in {TARGET}; ./mvnw -f worker dependency:copy@pytorch dependency:copy@onnxruntime fetches them")
+        sys.exit(f"image: no engines in {TARGET}; ./mvnw -f worker dependency:copy@pytorch fetches them")
     home = root / "opt/flowcut"
     home.mkdir(parents=True)
     shutil.copyfile(jars[0], home / "flowcut-worker.jar")
     shutil.copytree(TARGET / "lib", home / "lib")
     shutil.copytree(TARGET / "engines", home / "engines")
     shutil.copyfile(HERE / "flowcut.args", home / "flowcut.args")
+    for name in ["LICENSE", "NOTICE"]:
+        shutil.copyfile(HERE.parents[1] / name, home / name)
     # Made by -Psupply-chain (docs/security.md).
     materials = TARGET.parent.parent / "target/flowcut-sbom.json"
     if materials.exists():
         shutil.copyfile(materials, home / "flowcut-sbom.json")
+    return jars[0].stem.removeprefix("flowcut-worker-")
 
 
 def settle(root):
@@ -242,7 +247,7 @@ def main():
     options = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     options.add_argument("--out", type=pathlib.Path, default=TARGET / "image")
     options.add_argument("--java-home", type=pathlib.Path, help="the JDK; default: that of the javac on the PATH")
-    options.add_argument("--version", default="0.1.0", help="tag of the image")
+    options.add_argument("--version", help="tag of the image; default: the version of the program")
     options.add_argument("--no-archive", action="store_true", help="the file system alone")
     given = options.parse_args()
     home = given.java_home or pathlib.Path(shutil.which("javac")).resolve().parent.parent
@@ -254,14 +259,14 @@ def main():
     say("Java runtime")
     java(root, home)
     say("program")
-    program(root)
+    version = program(root)
     settle(root)
     say("class archive")
     share_classes(root)
     settle(root)
     if not given.no_archive:
         say("archive")
-        digest = archive(root, given.out.resolve(), versions, given.version)
+        digest = archive(root, given.out.resolve(), versions, given.version or version)
         print(f"{given.out / 'flowcut.tar'} {digest}")
 
 

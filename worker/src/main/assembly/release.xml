@@ -13,6 +13,8 @@
       <includes>
         <include>flowcut</include>
         <include>README.md</include>
+        <include>CHANGELOG.md</include>
+        <include>docs/**</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
       </includes>

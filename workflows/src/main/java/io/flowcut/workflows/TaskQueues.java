@@ -1,6 +1,6 @@
 package io.flowcut.workflows;
 
-/** Names of the task queues. */
+/** Names of the task queues. They are part of the public API, and applications start workflows on {@link #CPU}. */
 public final class TaskQueues {
     /** Workflows, and every step that no GPU would pay for: all of the default method. */
     public static final String CPU = "flowcut-cpu";

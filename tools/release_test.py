@@ -1,0 +1,191 @@
+"""What tools/release has built, used as others will use it.
+
+    tools/release && python3 -m unittest discover -v -s tools -p release_test.py
+
+Needs FLOWCUT_RELEASE, JAPICMP_JAR, TEMPORAL_CLI and FLOWCUT_REFERENCE_PYTHON, as .ci/run sets them.
+"""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tarfile
+import tempfile
+import unittest
+import zipfile
+
+import run_commands
+from run_commands import ROOT
+
+RELEASE = ROOT / "target/release"
+VERSION = re.search("<revision>(.*)</revision>", (ROOT / "pom.xml").read_text())[1]
+EXAMPLES = run_commands.blocks(ROOT / "docs/applications.md")
+# The image's runtime has no compiler and none of the JDK's other tools.
+JRE = ROOT / "worker/target/image/rootfs/opt/java"
+
+# "What is public" of docs/applications.md, as japicmp's filters.
+PUBLIC = [
+    "io.flowcut.workflows.api",
+    "io.flowcut.workflows.TaskQueues",
+    "io.flowcut.worker.plugin.FlowCutPlugin",
+    # What the workflows inherit, and the types of their results and queries.
+    "io.flowcut.workflows.ArtifactRef",
+    "io.flowcut.workflows.GpuUse",
+    "io.flowcut.workflows.Progress",
+    "io.flowcut.workflows.assembly.AssemblyResult$Dropped",
+    "io.flowcut.workflows.assembly.AssemblyResult$Split",
+    "io.flowcut.workflows.dataset.FailureReport",
+    "io.flowcut.workflows.dataset.LabellingControls",
+    "io.flowcut.workflows.dataset.RunningVideo",
+    "io.flowcut.workflows.dataset.VideoOutcome$FailedVideo",
+    "io.flowcut.workflows.training.StepReport",
+    "io.flowcut.workflows.training.TrainingControls",
+    "io.flowcut.workflows.training.TrainingProgress",
+    "io.flowcut.workflows.training.Validation",
+]
+# The signal by which FlowCut's own videos report to their parent.
+INTERNAL = "io.flowcut.workflows.dataset.LabellingControls#videoEnded(io.flowcut.workflows.video.VideoEnd{})"
+
+
+def run(*command, **options):
+    return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600, **options)
+
+
+def compare(old, new):
+    """Runs japicmp on two folders of the program; it fails where a caller would no longer compile or link."""
+    arguments = [
+        "--include",
+        ";".join(PUBLIC),
+        "--error-on-binary-incompatibility",
+        "--error-on-source-incompatibility",
+    ]
+    arguments += ["--exclude", f"{INTERNAL.format('')};{INTERNAL.format(',java.lang.Object')}"]
+    for side, home in (("old", old), ("new", new)):
+        jars = [*home.glob("flowcut-worker-*.jar"), *home.glob("lib/flowcut-workflows-*.jar")]
+        arguments += [f"--{side}", ";".join(map(str, jars))]
+        arguments += [f"--{side}-classpath", os.pathsep.join(map(str, home.glob("lib/*.jar")))]
+    return run("java", "-XX:TieredStopAtLevel=1", "-jar", os.environ["JAPICMP_JAR"], *arguments)
+
+
+class ReleaseTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        [archive] = RELEASE.glob(f"flowcut-{VERSION}-linux-*.tar.gz")
+        subprocess.run(["tar", "-xzf", archive, "-C", cls.folder], check=True)
+        cls.program = cls.folder / f"flowcut-{VERSION}"
+        cls.last = pathlib.Path(os.environ["FLOWCUT_RELEASE"]).parent
+
+        # A machine with Java's runtime, what the launcher asks of any Unix, and an empty home.
+        tools = cls.folder / "bin"
+        tools.mkdir()
+        for name in ("dirname", "head", "locale", "readlink", "sed"):
+            (tools / name).symlink_to(shutil.which(name))
+        (tools / "java").symlink_to(JRE / "bin/java")
+        home = cls.folder / "home"
+        home.mkdir()
+        java = f"-XX:TieredStopAtLevel=1 -Duser.home={home}"
+        cls.bare = {"PATH": str(tools), "HOME": str(home), "FLOWCUT_JAVA_OPTS": java}
+
+        cls.flowcut("demo", "--frames", "6", "--size", "160x120", "--quiet", "--out", "demo")
+        frames = next(path for path in sorted((cls.folder / "demo").rglob("frames")) if path.is_dir())
+        (cls.folder / "videos").mkdir()
+        python = os.environ["FLOWCUT_REFERENCE_PYTHON"]
+        subprocess.run([python, "-c", run_commands.PICTURES, frames, cls.folder / "videos/clip.mp4"], check=True)
+
+    @classmethod
+    def flowcut(cls, *arguments):
+        done = run(cls.program / "flowcut", *arguments, cwd=cls.folder, env=cls.bare)
+        assert done.returncode == 0, done.stdout
+
+    def assert_labelled(self, output):
+        self.assertTrue(json.loads((output / "annotations.json").read_text())["annotations"])
+        self.assertEqual(json.loads((output / "run.json").read_text())["versions"]["flowcut"], VERSION)
+
+    def test_the_archive_labels_a_video_with_a_jre_alone(self):
+        self.assertFalse((JRE / "bin/javac").exists())
+        self.flowcut("label", "videos/clip.mp4", "--out", "labels", "--quiet")
+        self.assert_labelled(self.folder / "labels")
+
+    def test_the_documented_application_runs_on_the_maven_repository_alone(self):
+        self.assertFalse(run_commands.answers(7233), "another Temporal server has the port")
+        for block in EXAMPLES:
+            if block.file.startswith("app/"):
+                (self.folder / block.file).parent.mkdir(parents=True, exist_ok=True)
+                (self.folder / block.file).write_text("\n".join(block.commands))
+        shutil.copy(ROOT / "mvnw", self.folder)
+        shutil.copytree(ROOT / ".mvn/wrapper", self.folder / ".mvn/wrapper")
+        (self.folder / "temporal").symlink_to(os.environ["TEMPORAL_CLI"])
+
+        # Other projects' libraries need no second download, but no FlowCut that was installed here may stand in.
+        local, known = self.folder / "m2", pathlib.Path.home() / ".m2/repository"
+        (local / "io").mkdir(parents=True)
+        for path in {*known.glob("*"), *known.glob("io/*")} - {known / "io", known / "io/flowcut"}:
+            (local / path.relative_to(known)).symlink_to(path)
+        environment = {
+            "PATH": f"{self.folder}:{os.environ['PATH']}",
+            "MAVEN_REPOSITORY": (RELEASE / "maven").as_uri(),
+            "MAVEN_OPTS": f"-XX:TieredStopAtLevel=1 -Dmaven.repo.local={local}",
+        }
+        [block] = [block for block in EXAMPLES if "release_test.py" in block.why]
+        problem = run_commands.run_block(block.commands, self.folder, os.environ | environment)
+        self.assertIsNone(problem, problem)
+        self.assert_labelled(self.folder / "out/java")
+        self.assertTrue((local / f"io/flowcut/flowcut-worker/{VERSION}/flowcut-worker-{VERSION}.jar").exists())
+
+    def test_programs_for_the_last_release_still_compile_and_link(self):
+        done = compare(self.last, self.program)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        for name in PUBLIC:
+            self.assertIn(name, done.stdout, "it was not compared")
+
+    def test_the_comparison_notices_a_type_that_is_gone(self):
+        broken = self.folder / "broken"
+        shutil.copytree(self.program, broken, copy_function=os.symlink)
+        name = f"lib/flowcut-workflows-{VERSION}.jar"
+        (broken / name).unlink()
+        with zipfile.ZipFile(self.program / name) as whole, zipfile.ZipFile(broken / name, "w") as rest:
+            for entry in set(whole.namelist()) - {"io/flowcut/workflows/TaskQueues.class"}:
+                rest.writestr(entry, whole.read(entry))
+        done = compare(self.last, broken)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertRegex(done.stdout, "REMOVED CLASS.*TaskQueues")
+
+    def test_the_java_examples_use_only_what_is_public(self):
+        code = "\n".join(line for block in EXAMPLES if block.file.endswith(".java") for line in block.commands)
+        imported = re.findall(r"^import (?:static )?(io\.flowcut\.[\w.]+)\.([\w*]+);", code, re.MULTILINE)
+        self.assertTrue(imported)
+        for package, name in imported:
+            self.assertTrue(package in PUBLIC or f"{package}.{name}" in PUBLIC, f"{package}.{name} is not public")
+
+    def test_every_jar_has_its_sources_and_javadoc(self):
+        for module in ("workflows", "mlflow", "activities", "worker"):
+            for kind, ending in (("sources", ".java"), ("javadoc", ".html")):
+                name = f"flowcut-{module}/{VERSION}/flowcut-{module}-{VERSION}-{kind}.jar"
+                with zipfile.ZipFile(RELEASE / "maven/io/flowcut" / name) as jar:
+                    found = [entry for entry in jar.namelist() if entry.startswith(f"io/flowcut/{module}/")]
+                self.assertTrue(any(entry.endswith(ending) for entry in found), name)
+
+    def test_the_chart_asks_for_the_image_of_this_version(self):
+        with tarfile.open(RELEASE / f"flowcut-{VERSION}-image.tar") as image:
+            [manifest] = json.load(image.extractfile("index.json"))["manifests"]
+        self.assertEqual(manifest["annotations"]["org.opencontainers.image.ref.name"], VERSION)
+        with tarfile.open(RELEASE / f"flowcut-{VERSION}-chart.tgz") as chart:
+            self.assertIn(
+                f"appVersion: {VERSION}", chart.extractfile("flowcut/Chart.yaml").read().decode().splitlines()
+            )
+
+    def test_the_bill_of_materials_lists_every_jar_of_the_archive_and_is_in_the_image(self):
+        text = (RELEASE / "flowcut-sbom.json").read_text()
+        self.assertEqual((JRE.parent / "flowcut/flowcut-sbom.json").read_text(), text)
+        bill = json.loads(text)
+        self.assertEqual((bill["specVersion"], bill["metadata"]["component"]["version"]), ("1.6", VERSION))
+        listed = tuple(f"{component['name']}-{component['version']}" for component in bill["components"])
+        self.assertEqual([jar.name for jar in self.program.rglob("*.jar") if not jar.name.startswith(listed)], [])
+
+    def test_every_file_has_its_checksum(self):
+        checked = run("sha256sum", "--check", "SHA256SUMS", cwd=RELEASE, env=os.environ | {"LC_ALL": "C"})
+        files = {path.name for path in RELEASE.iterdir()} - {"SHA256SUMS", "maven"}
+        self.assertEqual(set(checked.stdout.splitlines()), {f"{name}: OK" for name in files})
