@@ -9,7 +9,7 @@ then run beside it, `<!-- file NAME -->` for a file that the reader writes, or `
 error.
 
 The blocks run in their order, README.md first, in one folder that has what the pages take for granted: `./flowcut`, a video
-`clip.mp4` with its truth in `clip/masks`, folders `videos/` and `sample/`, the same as a benchmark in `DAVIS/` and
+`clip.mp4` with its truth in `clip/masks`, an image `frame.jpg`, folders `videos/` and `sample/`, the same as a benchmark in `DAVIS/` and
 `valid.json`, labels in `out/monday` and `out/tuesday`, videos in S3, and networks with random weights in `exported/`. Coarse
 settings keep it to some minutes; the commands themselves are not changed. --list names every block of commands and whether
 it runs; --only PAGE runs the blocks of one page, with those of README.md before it.
@@ -111,10 +111,8 @@ def blocks(page):
 def prepare(folder):
     """What the pages take for granted."""
     (folder / "tools").symlink_to(ROOT / "tools")
-    # A checkout's own, and that of a project beside it.
-    (folder / "mvnw").write_text(f'#!/bin/sh\n[ -e pom.xml ] || cd {ROOT}\nexec {ROOT}/mvnw "$@"\n')
-    (folder / "mvnw").chmod(0o755)
     (folder / "torch").symlink_to(pathlib.Path(os.environ["TORCH_PYTHON"]).parent.parent)
+    (folder / "serving").symlink_to(pathlib.Path(os.environ["MLFLOW_BIN"]).parent.parent)
     (folder / "bin").mkdir()
     (folder / "flowcut").symlink_to(ROOT / "flowcut")
     (folder / "bin/flowcut").symlink_to(ROOT / "flowcut")
@@ -135,6 +133,7 @@ def prepare(folder):
                     *(benchmark / "JPEGImages/480p" / name for name in ("a", "b"))], check=True)
     for name in ("a", "b"):
         shutil.copytree(masks, benchmark / "Annotations_unsupervised/480p" / name)
+    shutil.copy(min((benchmark / "JPEGImages/480p/a").iterdir()), folder / "frame.jpg")
     (folder / "videos").mkdir()
     shutil.copytree(frames, folder / "videos/a")
     # As JPEGs: of two videos with the same bytes the later one would reuse results, and `flowcut plan` refuses such a run.
