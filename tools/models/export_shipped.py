@@ -3,12 +3,14 @@
 
     export_shipped.py objectness          from weights/objectness.bin and weights/look.bin
     export_shipped.py fusion FILE.onnx    from what train_fusion.py wrote
+    export_shipped.py instances MODEL     from the model folder that flowcut train wrote
 
 Needs requirements.txt. tools/own_model.sh trains the networks and calls this.
 """
 
 import argparse
 import io
+import shutil
 import sys
 from collections.abc import Callable
 from dataclasses import replace
@@ -62,6 +64,15 @@ OBJECTNESS = replace(
     multiple=PATCH,
     patch=PATCH,
     dimension=WIDTH,
+)
+INSTANCES = replace(
+    FUSION,
+    name="flowcut-instances",
+    kind="instances",
+    architecture="SOLOv2 head with boxes, on the tokens of flowcut-objectness",
+    inputs=["head_images", "head_tokens"],
+    output="scores",
+    multiple=16,
 )
 
 
@@ -179,6 +190,27 @@ def export_fusion(file: Path, out: Path) -> None:
     model_folder.write(out / "fusion", FUSION, "onnx", lambda path: path.write_bytes(graph), [])
 
 
+def export_instances(model: Path, out: Path) -> None:
+    """Keeps the head alone, which takes images of any size. Its weights go with it, for trainings to start from."""
+    whole = onnx.load(model / "model.onnx")
+    shapes: dict[str, list[int | str]] = {
+        "head_images": [1, 3, "height", "width"],
+        "head_tokens": [1, "patches", WIDTH],
+        "head_masks": [1, "instances", "pixels"],
+    }
+    whole.graph.value_info.extend(
+        onnx.helper.make_tensor_value_info(name, onnx.TensorProto.FLOAT, shape) for name, shape in shapes.items()
+    )
+    head = onnx.utils.Extractor(whole).extract_model(INSTANCES.inputs, ["scores", "head_masks"])
+    # Inferred shapes would hold the size of the training.
+    del head.graph.value_info[:]
+    for value in [*head.graph.input, *head.graph.output]:
+        if value.name in shapes:
+            value.CopyFrom(onnx.helper.make_tensor_value_info(value.name, onnx.TensorProto.FLOAT, shapes[value.name]))
+    model_folder.write(out / "instances", INSTANCES, "onnx", lambda path: onnx.save(head, path), [])
+    shutil.copy(model / "model.safetensors", out / "instances")
+
+
 def main(given: list[str]) -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--out", type=Path, default=SHIPPED, metavar="FOLDER", help="default: this checkout's program")
@@ -187,9 +219,12 @@ def main(given: list[str]) -> int:
     objectness.add_argument("--backbone", type=Path, default=train_look.OBJECTNESS, metavar="FILE")
     objectness.add_argument("--heads", type=Path, default=HEADS_FILE, metavar="FILE")
     networks.add_parser("fusion").add_argument("file", type=Path)
+    networks.add_parser("instances").add_argument("model", type=Path)
     options = parser.parse_args(given)
     if options.network == "fusion":
         export_fusion(options.file, options.out)
+    elif options.network == "instances":
+        export_instances(options.model, options.out)
     else:
         export_objectness(options.backbone, options.heads, options.out)
     return 0

@@ -8,9 +8,7 @@ import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
-import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.prediction.TrainedModels;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PredictionConfig;
@@ -55,7 +53,8 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         }
         // Its graph resizes the images, so the side in the card is not used.
         DetectorCard card = new DetectorCard(summary.classes(), true, PredictionConfig.DEFAULT.minScore(), 256);
-        return new DetectorModel(card, summary.digest(), List.of(), () -> new Trained(trained.open(name)));
+        return new DetectorModel(
+                card, summary.digest() + " at full size", List.of(), () -> new Trained(trained.open(name)));
     }
 
     private record Cached(Model<Detector> model) implements Detector {
@@ -73,13 +72,7 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
     private record Trained(InstanceModel model) implements Detector {
         @Override
         public List<FrameObject> detect(RgbImage image) {
-            byte[] pixels = new Resampler(image.width(), image.height(), model.width(), model.height(), 3)
-                    .process(image.pixels());
-            return model
-                    .predict(new ClipFrames(pixels, new byte[0]), image.width(), image.height(), FLOOR)
-                    .get(0)
-                    .stream()
-                    .filter(object -> object.mask().area() > 0)
+            return model.detect(image, FLOOR).stream()
                     .map(object ->
                             object.with(null, Objects.requireNonNullElse(object.category(), ClassNames.NONE), null))
                     .toList();

@@ -38,6 +38,11 @@ public record ChunkKeys(
         String objectness,
         String sam,
         Map<Step, List<ModelUse>> models) {
+    /** The same for another proposer, which needs no other flow. */
+    ChunkKeys of(Proposer other) {
+        return new ChunkKeys(video, config, other, estimator, objectness, sam, models);
+    }
+
     /** What a step computes with. */
     List<ModelUse> models(Step step) {
         return models.getOrDefault(step, List.of());
@@ -58,7 +63,9 @@ public record ChunkKeys(
     /** What the steps on a host leave in the store. */
     List<StepKey> onHost(FrameRange chunk) {
         List<StepKey> motion = List.of(coarseFlow(chunk), tokens(chunk));
-        return proposer instanceof MotionProposer || proposer instanceof PromptProposer
+        return proposer instanceof MotionProposer
+                        || proposer instanceof CrowdProposer
+                        || proposer instanceof PromptProposer
                 ? motion
                 : Stream.concat(motion.stream(), Stream.of(proposals(chunk))).toList();
     }

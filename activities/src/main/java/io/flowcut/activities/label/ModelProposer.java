@@ -1,12 +1,18 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.detection.DetectStep;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.mask.FrameObject;
+import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.prediction.PredictStep;
 import io.flowcut.activities.prediction.TrainedModels;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.config.PredictionConfig;
@@ -14,13 +20,30 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** Proposes the instances that a model finds which FlowCut trained. */
-record ModelProposer(PredictionConfig config, InstanceModel.Summary summary, TrainedModels trained)
-        implements Proposer {
+/** Proposes the instances that a model finds which FlowCut trained: in key frames, or else in all frames, for the CRF and SAM. */
+record ModelProposer(Plan plan, InstanceModel.Summary summary, TrainedModels trained) implements Proposer {
+    /** Key frames a second, unless the settings name a rate. */
+    private static final double RATE = 8;
+
+    private PredictionConfig config() {
+        return plan.config().prediction();
+    }
+
+    private boolean inKeyFrames() {
+        return summary.seesSingleFrames() && (summary.finalMasks() || config().rate() > 0) && !plan.samTracks();
+    }
+
+    private DetectorConfig keyFrames() {
+        return new DetectorConfig("", 0, config().rate() > 0 ? config().rate() : RATE, 1, false);
+    }
+
     @Override
     public Plan.Traits traits() {
-        return PredictStep.traits(summary);
+        return inKeyFrames()
+                ? new Plan.Traits(true, true, 1, false, Plan.Output.KEY_FRAME_MASKS)
+                : PredictStep.traits(summary);
     }
 
     @Override
@@ -30,22 +53,54 @@ record ModelProposer(PredictionConfig config, InstanceModel.Summary summary, Tra
 
     @Override
     public StepKey key(ChunkKeys keys, FrameRange chunk) {
-        return PredictStep.key(keys.video(), chunk, config, summary.digest());
+        StepKey key = PredictStep.key(keys.video(), chunk, config(), summary.digest());
+        return inKeyFrames()
+                ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "roots of scores")
+                        .hex())
+                : key;
     }
 
     @Override
     public StepStats run(Step step, ChunkKeys keys, FrameRange frames, Host host, StepProgress progress) {
         VideoInfo video = keys.video();
+        if (inKeyFrames()) {
+            Supplier<DetectStep> detecting = () -> {
+                Detector detector = new KeyFrameModel(trained.open(config().model()), config().minScore());
+                return new DetectStep(
+                        video,
+                        keyFrames(),
+                        VideoIndex.seconds(video, host.store()),
+                        host.videos().apply(video),
+                        detector);
+            };
+            return host.runner().run(key(keys, frames), frames, detecting, host.store(), progress);
+        }
         return host.runner()
                 .run(
                         key(keys, frames),
                         frames,
                         () -> PredictStep.of(
-                                trained.open(config.model()),
+                                trained.open(config().model()),
                                 video,
-                                config,
+                                config(),
                                 host.videos().apply(video)),
                         host.store(),
                         progress);
+    }
+
+    private record KeyFrameModel(InstanceModel model, double minScore) implements Detector {
+        @Override
+        public List<FrameObject> detect(RgbImage image) {
+            // A model's score is the product of objectness and quality. Tracking expects the scale of either (as in
+            // FCOS, Tian et al. 2019).
+            return model.detect(image, minScore * minScore).stream()
+                    .map(found ->
+                            new FrameObject(found.mask(), Math.sqrt(found.score())).with(null, found.category(), null))
+                    .toList();
+        }
+
+        /** The runtime unloads it. */
+        @Override
+        public void close() {}
     }
 }

@@ -9,6 +9,7 @@ import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.Trainable;
@@ -31,7 +32,11 @@ import java.util.stream.Stream;
 
 /** Gives the steps of a worker the networks that the settings of a request name. They are loaded at their first use. Thread-safe. */
 public record Networks(
-        ModelRuntime runtime, ObjectnessNetwork objectness, FusionNetwork fusion, TrainedModels trained) {
+        ModelRuntime runtime,
+        ObjectnessNetwork objectness,
+        FusionNetwork fusion,
+        InstanceNetwork instances,
+        TrainedModels trained) {
     /** @param files where trained models may lie */
     public static Networks of(ModelRuntime runtime, List<Trainable> architectures, FileSystem files) {
         ObjectnessNetwork objectness = new ObjectnessNetwork(runtime);
@@ -39,6 +44,7 @@ public record Networks(
                 runtime,
                 objectness,
                 new FusionNetwork(runtime),
+                new InstanceNetwork(runtime, objectness),
                 new TrainedModels(runtime, architectures, objectness, files));
     }
 
@@ -50,7 +56,15 @@ public record Networks(
     public List<Proposer> proposers(PipelineConfig config) {
         return config.plan().proposers().stream()
                 .map(kind -> proposer(kind, config))
+                .flatMap(proposer -> Stream.concat(crowds(config, proposer).stream(), Stream.of(proposer)))
                 .toList();
+    }
+
+    /** The one that adds to the objects of a proposer, and is stronger than it. */
+    Optional<Proposer> crowds(PipelineConfig config, Proposer proposer) {
+        return proposer instanceof MotionProposer motion && config.plan().usesInstanceNetwork()
+                ? Optional.of(new CrowdProposer(motion, instances))
+                : Optional.empty();
     }
 
     private Proposer proposer(Plan.Proposer kind, PipelineConfig config) {
@@ -63,7 +77,7 @@ public record Networks(
                         config, DetectorModel.find(config.detector().model(), runtime, trained));
             case MODEL ->
                 new ModelProposer(
-                        config.prediction(), trained.summary(config.prediction().model()), trained);
+                        config.plan(), trained.summary(config.prediction().model()), trained);
         };
     }
 

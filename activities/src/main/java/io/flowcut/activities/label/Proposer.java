@@ -39,6 +39,11 @@ public interface Proposer {
         return Map.of();
     }
 
+    /** Whether it only adds to another one, and has added nothing to a video. Its objects are then not tracked. */
+    default boolean isIdle(ChunkKeys keys, ArtifactStore store) {
+        return false;
+    }
+
     /** The key of the objects of a chunk. It covers all that they depend on, and loads no network. */
     StepKey key(ChunkKeys keys, FrameRange chunk);
 

@@ -30,7 +30,10 @@ import java.util.stream.Stream;
  * @param video the whole video
  */
 record ProposerMatching(ArtifactStore store, VideoInfo video, StepProgress progress) {
-    MatchingResult process(List<ChunkKeys> proposers) {
+    MatchingResult process(List<ChunkKeys> all) {
+        List<ChunkKeys> proposers = all.stream()
+                .filter(keys -> !keys.proposer().isIdle(keys, store))
+                .toList();
         ChunkKeys first = proposers.get(0);
         Plan plan = first.config().plan();
         List<Integer> shots = new Shots(store, first.shots()).starts();

@@ -36,6 +36,7 @@ import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -117,6 +118,11 @@ public final class VideoActivitiesImpl implements VideoActivities {
                 stats = keys.proposer()
                         .run(Step.OBJECTS, keys, keys.wholeVideo(), host, progress)
                         .plus(StepStats.timed(stats.step(), stats.seconds()));
+                Optional<Proposer> crowds = networks.crowds(video.config(), keys.proposer());
+                if (crowds.isPresent()) {
+                    stats = stats.plus(
+                            crowds.get().run(Step.OBJECTS, keys.of(crowds.get()), keys.wholeVideo(), host, progress));
+                }
             }
             View view = View.of(video.video(), store);
             return new ObjectsFound(

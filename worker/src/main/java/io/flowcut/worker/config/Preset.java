@@ -51,6 +51,7 @@ public enum Preset {
             Map<String, Object> settings = new LinkedHashMap<>();
             if (this != DINOV2) {
                 settings.put(BACKBONE, "tiny");
+                settings.put("network.head", "");
                 settings.put("network.height", 96);
                 settings.put("network.width", 160);
                 settings.put("network.channels", 64);

@@ -59,7 +59,7 @@ class ServedModelTest {
                     "training.batch=2",
                     "network.height=" + RedBoxes.HEIGHT,
                     "network.width=" + RedBoxes.WIDTH);
-            succeed(environment, "predict ./video1 --model " + CHAMPION + " --out ./predicted", "crf.enabled=false");
+            succeed(environment, "predict ./video1 --model " + CHAMPION + " --out ./predicted", "prediction.rate=1000");
 
             JsonNode labels = Json.COMPACT.readTree(
                     folder.resolve("predicted/annotations.json").toFile());

@@ -15,5 +15,10 @@ import io.flowcut.workflows.upgrade.Strict;
 @Section("augmentation")
 public record AugmentationConfig(double flip, double scaleMin, double scaleMax, double copyPaste, double colour)
         implements Strict {
-    public static final AugmentationConfig DEFAULT = new AugmentationConfig(0.5, 0.8, 1.25, 0.3, 0.15);
+    public static final AugmentationConfig DEFAULT = new AugmentationConfig(0.5, 0.8, 1.5, 0.8, 0.15);
+
+    /** The same for frames that are enlarged by a factor first. */
+    public AugmentationConfig zoomed(double zoom) {
+        return new AugmentationConfig(flip, zoom * scaleMin, zoom * scaleMax, copyPaste, colour);
+    }
 }

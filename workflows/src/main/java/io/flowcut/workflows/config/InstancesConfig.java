@@ -2,6 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 import java.util.Locale;
 
@@ -15,9 +16,16 @@ public record InstancesConfig(
                 value = "a part of the default method that is switched off, for an ablation (docs/method.md)",
                 oneOf = "none",
                 orConstantOf = Part.class)
-        String without)
+        String without,
+
+        @Setting("whether the instance network is left out, which looks closer where objects are small or many") @Added
+        boolean coarseOnly)
         implements Strict {
     public static final InstancesConfig DEFAULT = new InstancesConfig(false, "none");
+
+    public InstancesConfig(boolean movingOnly, String without) {
+        this(movingOnly, without, false);
+    }
 
     /** The parts that can be switched off: three stages of the foreground, and the five terms of the instance affinity. */
     public enum Part {

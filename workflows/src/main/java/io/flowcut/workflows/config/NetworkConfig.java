@@ -2,7 +2,9 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
+import java.util.Objects;
 
 /**
  * The video mask model: what its weights and sizes are. The defaults are the preset dinov2, which trains on a CPU. The
@@ -55,12 +57,51 @@ public record NetworkConfig(
         int encoderLayers,
         boolean motion,
         boolean look,
-        boolean fineMasks)
+        boolean fineMasks,
+
+        @Setting(
+                value =
+                        "the head on DINOv2: pretrained = it starts from the instance network that ships with FlowCut, where that"
+                                + " fits the backbone; random = from random weights; empty = a smaller one that predicts no boxes",
+                pattern = "|pretrained|random")
+        @Added
+        String head)
         implements Strict {
     public static final String DINOV2 = "dinov2";
 
+    public static final String PRETRAINED = "pretrained";
+
     public static final NetworkConfig DEFAULT =
-            new NetworkConfig(DINOV2, "", 256, 448, 128, 0, 16, 0, 0, false, 0, false, false, false);
+            new NetworkConfig(DINOV2, "", 256, 448, 128, 0, 100, 0, 0, false, 0, false, false, false, PRETRAINED);
+
+    public NetworkConfig {
+        head = Objects.requireNonNullElse(head, "");
+    }
+
+    /** Whether the head predicts a box for each mask, which lets it separate small neighbours and work at any size. */
+    public boolean predictsBoxes() {
+        return onDinov2() && !head.isEmpty();
+    }
+
+    /** The same network for images of another size. */
+    public NetworkConfig sized(int newHeight, int newWidth) {
+        return new NetworkConfig(
+                backbone,
+                weights,
+                newHeight,
+                newWidth,
+                channels,
+                heads,
+                queries,
+                layers,
+                feedForward,
+                deformable,
+                encoderLayers,
+                motion,
+                look,
+                fineMasks,
+                head);
+    }
 
     /** Whether it is a head on DINOv2, which sees single frames. Otherwise it is a Mask2Former, which sees clips. */
     public boolean onDinov2() {

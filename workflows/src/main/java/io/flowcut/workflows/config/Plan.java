@@ -138,6 +138,11 @@ public record Plan(PipelineConfig config) {
         return has(Proposer.MOTION) && config.features().model().equals(FeaturesConfig.FLOWCUT);
     }
 
+    /** Whether the shipped instance network adds to motion. A detector and SAM find neighbours themselves. */
+    public boolean usesInstanceNetwork() {
+        return usesObjectness() && !config.instances().coarseOnly() && !has(Proposer.DETECTOR) && !samTracks();
+    }
+
     /** Whether the list of classes chooses among a detector's. Examples and clusters name its tracks like any others. */
     public boolean filtersDetections() {
         return has(Proposer.DETECTOR) && config.classes().byText();

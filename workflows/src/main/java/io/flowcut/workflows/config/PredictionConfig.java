@@ -2,6 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 
 /** A trained model that finds the objects of a frame, in place of features and cuts. */
@@ -19,9 +20,21 @@ public record PredictionConfig(
         int batch,
 
         @Setting(value = "confidence that a predicted instance must reach", min = 0, max = 1)
-        double minScore)
+        double minScore,
+
+        @Setting(
+                value =
+                        "key frames a second, in which the model runs; 0 = 8, or every frame for a model that predicts no boxes",
+                min = 0,
+                max = 1000)
+        @Added
+        double rate)
         implements Strict {
     public static final PredictionConfig DEFAULT = new PredictionConfig("", 1, 0.3);
+
+    public PredictionConfig(String model, int batch, double minScore) {
+        this(model, batch, minScore, 0);
+    }
 
     /** Whether a trained model finds the objects. */
     public boolean named() {

@@ -20,10 +20,12 @@ import io.flowcut.workflows.api.SelfTrainControls;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.api.TrainRequest;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.config.TrainingConfig;
 import io.temporal.activity.ActivityMethod;
 import io.temporal.common.converter.JacksonJsonPayloadConverter;
 import io.temporal.workflow.SignalMethod;
@@ -217,7 +219,9 @@ public class PayloadTypesTest {
             for (Field constant : type.getFields()) {
                 if (constant.getName().equals("DEFAULT")) {
                     Object value = constant.get(null);
-                    assertThat(AddedFields.inUse(value)).as("%s", type).isFalse();
+                    // Older workers cannot train the default head, and must leave it to newer ones.
+                    boolean newHead = type == TrainingConfig.class || type == NetworkConfig.class;
+                    assertThat(AddedFields.inUse(value)).as("%s", type).isEqualTo(newHead);
                     assertThat(JSON.readValue(JSON.writeValueAsString(value), type))
                             .isEqualTo(value);
                 }

@@ -62,18 +62,24 @@ public final class Layers {
 
     /** A square convolution that keeps the size at stride 1: (N, in, H, W) to (N, out, H / stride, W / stride). */
     public static final class Convolution extends Layer {
-        private static final Shape NO_DILATION = new Shape(1, 1);
 
         private final Parameter weight;
         private final Optional<Parameter> bias;
         private final Shape stride;
         private final Shape padding;
+        private final Shape dilation;
 
         public Convolution(int in, int out, int kernel, int stride, boolean bias) {
             this(in, out, kernel, stride, kernel / 2, bias, Start.he((long) out * kernel * kernel));
         }
 
         public Convolution(int in, int out, int kernel, int stride, int padding, boolean bias, Start weights) {
+            this(in, out, kernel, stride, padding, 1, bias, weights);
+        }
+
+        public Convolution(
+                int in, int out, int kernel, int stride, int padding, int dilation, boolean bias, Start weights) {
+            this.dilation = new Shape(dilation, dilation);
             this.weight = weight("weight", weights, out, in, kernel, kernel);
             this.bias = bias ? Optional.of(weight("bias", Start.constant(0), out)) : Optional.empty();
             this.stride = new Shape(stride, stride);
@@ -86,6 +92,8 @@ public final class Layers {
                     Map.of(
                             "strides",
                             stride.getShape(),
+                            "dilations",
+                            dilation.getShape(),
                             "pads",
                             padding.addAll(padding).getShape()),
                     Stream.concat(Stream.of(weight), bias.stream())
@@ -100,7 +108,7 @@ public final class Layers {
                             bias.map(pass::weight).orElse(null),
                             stride,
                             padding,
-                            NO_DILATION,
+                            dilation,
                             1)
                     .singletonOrThrow();
         }

@@ -287,13 +287,24 @@ public final class OnnxGraph {
         public Value forEachOf(Value batch, int axes) {
             long[] ones = new long[axes - 1];
             Arrays.fill(ones, 1);
-            return apply("Expand", batch.apply("Shape", Map.of("end", 1)).concat(0, integers(ones)));
+            return apply("Expand", batch.lengths(0, 1).concat(0, integers(ones)));
+        }
+
+        /** The same under a name, by which a part can be cut out of the graph. */
+        public Value named(String newName) {
+            rename(this, newName);
+            return new Value(newName);
+        }
+
+        /** The lengths of its axes from one to before another. */
+        public Value lengths(int from, int to) {
+            return apply("Shape", Map.of("start", from, "end", to));
         }
 
         /** Images (N, C, H, W) at another size: bilinear, with antialiasing. */
         public Value resize(int height, int width) {
             Value absent = new Value("");
-            Value sizes = apply("Shape", Map.of("end", 2)).concat(0, integers(height, width));
+            Value sizes = lengths(0, 2).concat(0, integers(height, width));
             return apply("Resize", Map.of("mode", "linear", "antialias", 1), absent, absent, sizes);
         }
     }

@@ -85,7 +85,7 @@ public final class Mask2Former implements Trainable {
 
     @Override
     public InstanceModel.Summary summary(Path folder, String digest) {
-        return new InstanceModel.Summary(digest, false, List.of(ClassNames.NONE));
+        return new InstanceModel.Summary(digest, false, List.of(ClassNames.NONE), false);
     }
 
     @Override

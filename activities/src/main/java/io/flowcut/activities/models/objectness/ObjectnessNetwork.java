@@ -85,10 +85,19 @@ public final class ObjectnessNetwork {
         return Math.max(1, Math.round((float) side * LONGEST / Math.max(frame.width(), frame.height())));
     }
 
+    /** The backbone's tokens (1, patches, numbers) of an image that is divided into so many patches. */
+    public Tensor tokens(RgbImage image, int rows, int columns) {
+        return new Tensor(
+                new long[] {1, (long) rows * columns, CARD.dimension()},
+                run(image, rows, columns).tokens());
+    }
+
     private Outputs run(RgbImage frame) {
+        return run(frame, patches(frame.height(), frame), patches(frame.width(), frame));
+    }
+
+    private Outputs run(RgbImage frame, int rows, int columns) {
         NativeLibraries.load();
-        int rows = patches(frame.height(), frame);
-        int columns = patches(frame.width(), frame);
         int width = CARD.patch() * columns;
         int height = CARD.patch() * rows;
         // By area also where the frame is enlarged, as in training; ImageTensor would interpolate.

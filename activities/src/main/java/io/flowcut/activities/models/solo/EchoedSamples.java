@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  */
 final class EchoedSamples {
     /** To be raised when the same clips and tokens are stored in another way. */
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     /** Samples that are shuffled with each other; about 700 MB at the default size. */
     static final int BLOCK = 1024;

@@ -11,8 +11,9 @@ import java.util.List;
  *
  * @param rgb (H, W, 3) unsigned bytes
  * @param tokens (patches, width), with the precision of bfloat16
+ * @param complete whether a person says that there are no other objects
  */
-record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets) {
+record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean complete) {
     /** Pixels of the image in a pixel of a mask. */
     public static final int FULL = SoloHead.STRIDE * SoloHead.STRIDE;
 
@@ -40,14 +41,17 @@ record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets) {
             ClipSource.ObjectLabel label = clip.labels().get(k);
             targets.add(new Target(classes.indexOf(label.className()), label.score(), coverage));
         }
-        return new EncodedSample(clip.pictures().rgb(), tokens, targets);
+        return new EncodedSample(clip.pictures().rgb(), tokens, targets, clip.complete());
     }
 
     byte[] encode() {
         int target = Integer.BYTES + Double.BYTES + rgb.length / 3 / FULL;
         ByteBuffer bytes = ByteBuffer.allocate(
-                2 * Integer.BYTES + rgb.length + Short.BYTES * tokens.length + targets.size() * target);
-        bytes.putInt(rgb.length).putInt(tokens.length).put(rgb);
+                1 + 2 * Integer.BYTES + rgb.length + Short.BYTES * tokens.length + targets.size() * target);
+        bytes.put((byte) (complete ? 1 : 0))
+                .putInt(rgb.length)
+                .putInt(tokens.length)
+                .put(rgb);
         for (float value : tokens) {
             bytes.putShort((short) ((Float.floatToRawIntBits(value) + 0x8000) >>> 16));
         }
@@ -58,6 +62,7 @@ record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets) {
 
     static EncodedSample decode(byte[] encoded) {
         ByteBuffer bytes = ByteBuffer.wrap(encoded);
+        boolean complete = bytes.get() != 0;
         byte[] rgb = new byte[bytes.getInt()];
         float[] tokens = new float[bytes.getInt()];
         bytes.get(rgb);
@@ -70,6 +75,6 @@ record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets) {
             bytes.get(target.coverage());
             targets.add(target);
         }
-        return new EncodedSample(rgb, tokens, targets);
+        return new EncodedSample(rgb, tokens, targets, complete);
     }
 }

@@ -6,10 +6,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Non-maximum suppression as ONNX operators, so that a served model returns each object once. All pairs of patches are compared at once
- * (Fast NMS of Bolya et al., YOLACT, ICCV 2019). The patches that agree on an object then vote on its mask and its class.
+ * Non-maximum suppression as ONNX operators, so that a served model returns each object once. Where the head predicts boxes, these are
+ * compared first, which separates neighbours better and leaves only a few masks to compute.
  */
 final class MaskNms {
+    /** IoU of boxes from which the better one suppresses the other, and from which they vote together. */
+    private static final double OVERLAPPING_BOXES = 0.35;
+
+    private static final double SAME_BOX = 0.4;
+
     /** Patches whose masks have this IoU show the same object. */
     private static final double SAME = 0.6;
 
@@ -31,35 +36,54 @@ final class MaskNms {
 
     /** @param count at most the number of patches */
     static Instances export(SoloHead.Output<Value> head, int count) {
-        OnnxGraph graph = head.kernels().graph();
-        Value epsilon = graph.constant(EPSILON);
-        // Masks are compared at half of their resolution, which takes a quarter of the time.
-        long[] half = {2, 2};
-        Value pooled = head.features().apply("AveragePool", Map.of("kernel_shape", half, "strides", half));
-        Value probabilities = head.kernels().matMul(pooled.reshape(0, 0, -1)).apply("Sigmoid");
+        Candidates all = Candidates.of(head);
+        Candidates best;
+        if (head.boxes().isPresent()) {
+            best = byMasks(byBoxes(all, head.boxes().get(), count), head.features(), count);
+
+        } else {
+            // The masks of all patches are compared at half of their resolution, which takes a quarter of the time.
+            long[] half = {2, 2};
+            best = byMasks(
+                    all, head.features().apply("AveragePool", Map.of("kernel_shape", half, "strides", half)), count);
+        }
+        return new Instances(
+                best.scores().reshape(0, count),
+                best.kernels().matMul(head.features().reshape(0, 0, -1)),
+                best.classes());
+    }
+
+    private static Candidates byBoxes(Candidates all, SoloHead.Boxes<Value> boxes, int count) {
+        OnnxGraph graph = all.scores().graph();
+        List<Value> from = boxes.from().split(2, 1, 1);
+        List<Value> to = boxes.to().split(2, 1, 1);
+        Value shared = overlaps(from.get(0), to.get(0)).mul(overlaps(from.get(1), to.get(1)));
+        Value areas = to.get(0).sub(from.get(0)).mul(to.get(1).sub(from.get(1)));
+        Value iou = shared.div(areas.add(areas.transpose(0, 2, 1)).sub(shared));
+        Value weights = all.scores().mul(all.scores()).transpose(0, 2, 1);
+        return all.best(
+                iou.greater(graph.constant(OVERLAPPING_BOXES)),
+                iou.greater(graph.constant(SAME_BOX)).mul(weights),
+                count);
+    }
+
+    /** The length that each pair of intervals has in common: (B, K, 1) to (B, K, K). */
+    private static Value overlaps(Value from, Value to) {
+        return to.apply("Min", to.transpose(0, 2, 1))
+                .sub(from.apply("Max", from.transpose(0, 2, 1)))
+                .apply("Relu");
+    }
+
+    private static Candidates byMasks(Candidates all, Value features, int count) {
+        OnnxGraph graph = features.graph();
+        Value probabilities = all.kernels().matMul(features.reshape(0, 0, -1)).apply("Sigmoid");
         Value inside = probabilities.greater(graph.constant(0.5));
         Value areas = inside.sum();
-        Value maskness = probabilities.mul(inside).sum().div(areas.add(epsilon));
-        Value scores = head.objectness()
-                .apply("Sigmoid")
-                .mul(head.quality().apply("Sigmoid"))
-                .mul(maskness);
-
+        Value maskness = probabilities.mul(inside).sum().div(areas.add(graph.constant(EPSILON)));
+        Value scores = all.scores().mul(maskness);
         Value shared = inside.integerProduct(inside.transpose(0, 2, 1));
         Value unions = areas.add(areas.transpose(0, 2, 1)).sub(shared);
         Value votes = shared.greater(unions.mul(graph.constant(SAME))).mul(scores.transpose(0, 2, 1));
-        Value suppressed = scores.transpose(0, 2, 1)
-                .greater(scores)
-                .mul(shared.greater(areas.mul(graph.constant(COVERED))))
-                .apply("ReduceMax", graph.integers(-1));
-        List<Value> best = scores.mul(graph.constant(1).sub(suppressed))
-                .apply("TopK", 2, Map.of("axis", 1), graph.integers(count));
-
-        Value chosen = votes.apply("GatherND", Map.of("batch_dims", 1), best.get(1));
-        Value voters = chosen.div(chosen.sum().add(graph.constant(Float.MIN_NORMAL)));
-        return new Instances(
-                best.get(0).reshape(0, count),
-                voters.matMul(head.kernels()).matMul(head.features().reshape(0, 0, -1)),
-                voters.matMul(head.classes().apply("Softmax")));
+        return all.scored(scores).best(shared.greater(areas.mul(graph.constant(COVERED))), votes, count);
     }
 }

@@ -59,8 +59,9 @@ public final class Solo implements Trainable {
 
     @Override
     public InstanceModel.Summary summary(Path folder, String digest) {
+        ModelDescription description = ModelDescription.read(folder);
         return new InstanceModel.Summary(
-                digest, true, ModelDescription.read(folder).classes());
+                digest, true, description.classes(), description.network().predictsBoxes());
     }
 
     @Override

@@ -51,9 +51,12 @@ public final class SoloGraph {
         int count = instances(config);
         int height = config.height() / SoloHead.STRIDE;
         int width = config.width() / SoloHead.STRIDE;
-        MaskNms.Instances found = MaskNms.export(head.export(images, tokens), count);
+        // The shipped instance network is cut out of a model at these names.
+        MaskNms.Instances found =
+                MaskNms.export(head.export(images.named("head_images"), tokens.named("head_tokens")), count);
         graph.output(SCORES, found.scores(), BATCH, count);
-        graph.output(MASKS, found.masks().reshape(0, count, height, width), BATCH, count, height, width);
+        graph.output(
+                MASKS, found.masks().named("head_masks").reshape(0, count, height, width), BATCH, count, height, width);
         graph.output(CLASSES, found.classes(), BATCH, count, classes.size());
         graph.metadata(CLASSES, Json.COMPACT.valueToTree(classes).toString());
         return graph;

@@ -3,7 +3,9 @@ package io.flowcut.activities.models.solo;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDArrays;
 import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
+import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layer.Start;
 import io.flowcut.activities.models.layers.Layers.Convolution;
@@ -14,14 +16,18 @@ import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.workflows.config.NetworkConfig;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The trained part of the model (Wang et al., SOLOv2: Dynamic and Fast Instance Segmentation, NeurIPS 2020). Each patch says whether it
- * lies on an object, the object's class, the score that its pseudo-label would have, and a kernel. The kernel times the mask features of a pixel is the logit of the object's mask there.
- * All patches of an object learn at once, so it needs fewer steps than a decoder with learned queries.
+ * lies on an object, the object's class, box and quality, and a kernel. The kernel times the mask features of a pixel is the logit of
+ * the object's mask there. All patches of an object learn at once, so it needs fewer steps than a decoder with learned queries.
  *
- * <p>The kernel also holds a penalty on the squared distance from a centre that the patch predicts. This separates objects that look alike.
+ * <p>The kernel also holds a penalty on the squared distance from the centre of the box, in units of its height and width. This separates
+ * objects that look alike. Lengths are in patches, so the same weights serve images of any size.
  */
 public final class SoloHead extends Layer {
     /** Pixels of the input along the side of a patch. */
@@ -30,11 +36,23 @@ public final class SoloHead extends Layer {
     /** Pixels of the input along the side of a pixel of the masks. */
     public static final int STRIDE = 4;
 
+    /** The name of the only layer whose shape depends on the dataset. */
+    static final String CLASSES = "classes";
+
     private static final int CELLS = PATCH / STRIDE;
     private static final int FEATURES = 24;
 
-    /** What is appended to the features of a pixel: 1, its row, its column, and the sum of their squares. */
-    private static final int COORDINATES = 4;
+    /** What is appended to the features of a pixel: 1, its row and column, and their squares. */
+    private static final int COORDINATES = 5;
+
+    /** The dilations of the context blocks, which together see 15 patches across. */
+    private static final int[] DILATIONS = {1, 2, 4};
+
+    /** The penalty at a distance of one box; at its edge it is a quarter of this. */
+    private static final double PENALTY = 8;
+
+    /** The side of a box before training. */
+    private static final double FIRST_SIZE = 3;
 
     /** Most patches are background. */
     private static final double FIRST_OBJECTNESS = -2;
@@ -42,12 +60,11 @@ public final class SoloHead extends Layer {
     /** Most labels are good. */
     private static final double FIRST_QUALITY = 1.5;
 
+    private final NetworkConfig config;
     private final int rows;
     private final int columns;
-    private final int channels;
     private final Dense projection;
-    private final Convolution context;
-    private final Convolution contextOut;
+    private final List<Context> contexts = new ArrayList<>();
     private final LayerNormalization norm;
     private final Dense upsampling;
     private final Convolution detail;
@@ -62,36 +79,49 @@ public final class SoloHead extends Layer {
     private final Tensor pixels;
     private final Tensor centres;
 
+    /** A residual block that lets a patch see its neighbours. */
+    private record Context(Convolution in, Convolution out) {}
+
     /**
      * What the head says of B images of P patches.
      *
      * @param objectness (B, P, 1) logits
      * @param quality (B, P, 1) logits
      * @param classes (B, P, classes) logits
+     * @param boxes empty unless the head {@linkplain NetworkConfig#predictsBoxes predicts them}
      * @param kernels (B, P, K)
      * @param features (B, K, H / STRIDE, W / STRIDE)
      */
-    public record Output<T>(T objectness, T quality, T classes, T kernels, T features) {}
+    public record Output<T>(T objectness, T quality, T classes, Optional<Boxes<T>> boxes, T kernels, T features) {}
+
+    /** The upper left and the lower right corners, each (B, P, 2): row and column. */
+    public record Boxes<T>(T from, T to) {}
 
     /** @param tokenWidth numbers of a token of the backbone */
     public SoloHead(NetworkConfig config, int tokenWidth, int classCount) {
+        this.config = config;
         rows = config.height() / PATCH;
         columns = config.width() / PATCH;
-        channels = config.channels();
+        int channels = config.channels();
+        boolean boxes = config.predictsBoxes();
         projection = part("projection", dense(tokenWidth, channels, 1, 0));
-        context = part("context", convolution(channels, channels / 2, 3, 1));
-        contextOut = part("context_out", convolution(channels / 2, channels, 1, 1));
+        for (int i = 0; i < (boxes ? DILATIONS.length : 1); i++) {
+            String name = i == 0 ? "context" : "context" + i;
+            contexts.add(new Context(
+                    part(name, convolution(channels, channels / 2, 3, 1, DILATIONS[i])),
+                    part(name + "_out", convolution(channels / 2, channels, 1, 1, 1))));
+        }
         norm = part("norm", new LayerNormalization(channels));
         upsampling = part("upsampling", dense(channels, CELLS * CELLS * FEATURES, 1, 0));
-        detail = part("detail", convolution(3, FEATURES, STRIDE, STRIDE));
-        fusion = part("fusion", convolution(FEATURES, FEATURES, 3, 1));
-        fusionOut = part("fusion_out", convolution(FEATURES, FEATURES, 1, 1));
+        detail = part("detail", convolution(3, FEATURES, STRIDE, STRIDE, 1));
+        fusion = part("fusion", convolution(FEATURES, FEATURES, 3, 1, 1));
+        fusionOut = part("fusion_out", convolution(FEATURES, FEATURES, 1, 1, 1));
         objectness = part("objectness", dense(channels, 1, 1, FIRST_OBJECTNESS));
         quality = part("quality", dense(channels, 1, 0.1, FIRST_QUALITY));
-        classes = part("classes", dense(channels, classCount, 1, 0));
+        classes = part(CLASSES, dense(channels, classCount, 1, 0));
         kernel = part("kernel", dense(channels, channels, 1, 0));
         kernelOut = part("kernel_out", dense(channels, FEATURES + 1, 1, 0));
-        extent = part("extent", dense(channels, 3, 0.1, 0));
+        extent = part("extent", dense(channels, boxes ? 4 : 3, 0.1, 0));
         pixels = pixelCoordinates();
         centres = patchCentres();
     }
@@ -100,9 +130,9 @@ public final class SoloHead extends Layer {
         return new Dense(in, out, Start.normal(gain / Math.sqrt(3.0 * in)), Start.constant(bias));
     }
 
-    private static Convolution convolution(int in, int out, int size, int stride) {
+    private static Convolution convolution(int in, int out, int size, int stride, int dilation) {
         Start start = Start.normal(1 / Math.sqrt(3.0 * in * size * size));
-        return new Convolution(in, out, size, stride, (size - stride) / 2, true, start);
+        return new Convolution(in, out, size, stride, dilation * (size - stride) / 2, dilation, true, start);
     }
 
     /**
@@ -112,10 +142,12 @@ public final class SoloHead extends Layer {
      */
     public Output<NDArray> apply(Pass pass, NDArray images, NDArray tokens) {
         long batch = tokens.getShape().get(0);
-        NDArray x = projection.apply(pass, tokens);
-        NDArray grid = x.reshape(batch, rows, columns, channels).transpose(0, 3, 1, 2);
-        NDArray around = contextOut.apply(pass, Activation.gelu(context.apply(pass, grid)));
-        x = norm.apply(pass, x.add(around.transpose(0, 2, 3, 1).reshape(x.getShape())));
+        NDArray grid =
+                projection.apply(pass, tokens).reshape(batch, rows, columns, -1).transpose(0, 3, 1, 2);
+        for (Context context : contexts) {
+            grid = grid.add(context.out().apply(pass, gelu(context.in().apply(pass, grid))));
+        }
+        NDArray x = norm.apply(pass, grid.transpose(0, 2, 3, 1).reshape(batch, -1, config.channels()));
 
         NDArray coarse = upsampling
                 .apply(pass, x)
@@ -123,58 +155,117 @@ public final class SoloHead extends Layer {
                 .swapAxes(2, 3)
                 .reshape(batch, rows * CELLS, columns * CELLS, FEATURES)
                 .transpose(0, 3, 1, 2);
-        NDArray fine =
-                Activation.gelu(coarse.add(detail.apply(pass, images.mul(4).sub(2))));
-        NDArray features = coarse.add(fusionOut.apply(pass, Activation.gelu(fusion.apply(pass, fine))));
+        NDArray fine = gelu(coarse.add(detail.apply(pass, images.mul(4).sub(2))));
+        NDArray features = coarse.add(fusionOut.apply(pass, gelu(fusion.apply(pass, fine))));
         NDArray coordinates = pass.constant(pixels).broadcast(batch, COORDINATES, rows * CELLS, columns * CELLS);
 
-        NDList own = Pass.exact(kernelOut.apply(pass, Activation.gelu(kernel.apply(pass, x))))
-                .split(new long[] {FEATURES}, 2);
-        NDList place = Pass.exact(extent.apply(pass, x)).split(new long[] {2}, 2);
-        NDArray centre = place.get(0).add(pass.constant(centres));
-        NDArray penalty = place.get(1).exp();
+        NDArray hidden = gelu(kernel.apply(pass, x));
+        NDList own = Pass.exact(kernelOut.apply(pass, hidden)).split(new long[] {FEATURES}, 2);
+        NDList place = Pass.exact(extent.apply(pass, config.predictsBoxes() ? hidden : x))
+                .split(new long[] {2}, 2);
+        NDArray centre;
+        NDArray penalty;
+        Optional<Boxes<NDArray>> boxes = Optional.empty();
+        if (config.predictsBoxes()) {
+            NDArray size = EngineArrays.scale(place.get(1).exp(), FIRST_SIZE);
+            NDArray middle = place.get(0).mul(size).add(pass.constant(centres));
+            NDArray half = EngineArrays.scale(size, 0.5);
+            boxes = Optional.of(new Boxes<>(middle.sub(half), middle.add(half)));
+            // Only their own loss moves the boxes.
+            centre = middle.stopGradient();
+            penalty = size.stopGradient().pow(-2).mul(PENALTY);
+        } else {
+            centre = EngineArrays.scale(place.get(0), unit()).add(pass.constant(centres));
+            penalty = EngineArrays.scale(place.get(1).exp(), 1 / (unit() * unit()))
+                    .broadcast(centre.getShape());
+        }
         NDArray pull = centre.mul(penalty);
-        // -penalty * |pixel - centre|^2, multiplied out.
+        // -penalty * (pixel - centre)^2, multiplied out.
         NDArray bias = own.get(1).sub(pull.mul(centre).sum(new int[] {2}, true));
         return new Output<>(
                 Pass.exact(objectness.apply(pass, x)),
-                Pass.exact(quality.apply(pass, x)),
+                Pass.exact(quality.apply(pass, config.predictsBoxes() ? hidden : x)),
                 Pass.exact(classes.apply(pass, x)),
+                boxes,
                 NDArrays.concat(new NDList(own.get(0), bias, pull.add(pull), penalty.neg()), 2),
                 Pass.exact(features).concat(coordinates, 1));
     }
 
-    /** The same as {@link #apply}, in an ONNX graph. */
+    /** Further down, its gradients would be subnormal numbers, with which a CPU computes many times as slowly. */
+    private static NDArray gelu(NDArray input) {
+        return Activation.gelu(input.maximum(EngineArrays.create(input.getManager(), new float[] {-5}, new Shape())));
+    }
+
+    /** The same as {@link #apply}, in an ONNX graph that takes images of any size. */
     public Output<Value> export(Value images, Value tokens) {
         OnnxGraph graph = images.graph();
-        Value x = projection.export(tokens);
-        Value grid = x.reshape(0, rows, columns, channels).transpose(0, 3, 1, 2);
-        Value around = contextOut.export(context.export(grid).apply("Gelu"));
-        x = norm.export(x.add(around.transpose(0, 2, 3, 1).reshape(0, -1, channels)));
+        Value shape = graph.integers(0, 0).concat(0, images.lengths(2, 4).div(graph.integers(PATCH)));
+        Value grid = projection.export(tokens).transpose(0, 2, 1).apply("Reshape", shape);
+        for (Context context : contexts) {
+            grid = grid.add(context.out().export(context.in().export(grid).apply("Gelu")));
+        }
+        Value x = norm.export(grid.reshape(0, 0, -1).transpose(0, 2, 1));
 
         Value coarse = upsampling
                 .export(x)
-                .reshape(0, rows, columns, CELLS, CELLS * FEATURES)
-                .transpose(0, 1, 3, 2, 4)
-                .reshape(0, rows * CELLS, columns * CELLS, FEATURES)
-                .transpose(0, 3, 1, 2);
+                .transpose(0, 2, 1)
+                .apply("Reshape", shape)
+                .apply("DepthToSpace", Map.of("blocksize", CELLS));
         Value centred = images.mul(graph.constant(4)).sub(graph.constant(2));
         Value fine = coarse.add(detail.export(centred)).apply("Gelu");
         Value features = coarse.add(fusionOut.export(fusion.export(fine).apply("Gelu")));
-        Value coordinates = graph.constant(pixels).forEachOf(features, 4);
+        Value places = places(features, CELLS);
+        Value patches = places(grid, 1).reshape(0, 0, -1).transpose(0, 2, 1);
 
-        List<Value> own = kernelOut.export(kernel.export(x).apply("Gelu")).split(2, FEATURES, 1);
-        List<Value> place = extent.export(x).split(2, 2, 1);
-        Value centre = place.get(0).add(graph.constant(centres));
-        Value penalty = place.get(1).apply("Exp");
+        Value hidden = kernel.export(x).apply("Gelu");
+        List<Value> own = kernelOut.export(hidden).split(2, FEATURES, 1);
+        Value centre;
+        Value penalty;
+        Optional<Boxes<Value>> boxes = Optional.empty();
+        if (config.predictsBoxes()) {
+            List<Value> place = extent.export(hidden).split(2, 2, 2);
+            Value size = place.get(1).apply("Exp").mul(graph.constant(FIRST_SIZE));
+            centre = place.get(0).mul(size).add(patches);
+            Value half = size.mul(graph.constant(0.5));
+            boxes = Optional.of(new Boxes<>(centre.sub(half), centre.add(half)));
+            penalty = graph.constant(PENALTY).div(size.mul(size));
+        } else {
+            List<Value> place = extent.export(x).split(2, 2, 1);
+            centre = place.get(0).mul(graph.constant(unit())).add(patches);
+            Value both = place.get(1).apply("Exp").div(graph.constant(unit() * unit()));
+            penalty = both.concat(2, both);
+        }
         Value pull = centre.mul(penalty);
         Value bias = own.get(1).sub(pull.mul(centre).sum());
         return new Output<>(
                 objectness.export(x),
-                quality.export(x),
+                quality.export(config.predictsBoxes() ? hidden : x),
                 classes.export(x),
+                boxes,
                 own.get(0).concat(2, bias, pull.add(pull), penalty.apply("Neg")),
-                features.concat(1, coordinates));
+                features.concat(1, ones(features), places, places.mul(places)));
+    }
+
+    /** A head without boxes measures in thirds of the image's height. */
+    private double unit() {
+        return rows / 3.0;
+    }
+
+    /** (B, 1, H, W) for planes (B, C, H, W). */
+    private static Value ones(Value planes) {
+        OnnxGraph graph = planes.graph();
+        return graph.constant(1)
+                .apply("Expand", planes.lengths(0, 1).concat(0, graph.integers(1), planes.lengths(2, 4)));
+    }
+
+    /** (B, 2, H, W) for planes (B, C, H, W): the row and the column of the middle of each cell, in patches. */
+    private static Value places(Value planes, int cellsPerPatch) {
+        OnnxGraph graph = planes.graph();
+        Value ones = ones(planes);
+        return ones.apply("CumSum", graph.integers(2).apply("Squeeze"))
+                .concat(1, ones.apply("CumSum", graph.integers(3).apply("Squeeze")))
+                .sub(graph.constant(0.5))
+                .div(graph.constant(cellsPerPatch));
     }
 
     private Tensor pixelCoordinates() {
@@ -182,12 +273,13 @@ public final class SoloHead extends Layer {
         int size = rows * CELLS * width;
         float[] values = new float[COORDINATES * size];
         for (int i = 0; i < size; i++) {
-            float y = coordinate(i / width, CELLS, rows);
-            float x = coordinate(i % width, CELLS, columns);
+            float y = middle(i / width) / CELLS;
+            float x = middle(i % width) / CELLS;
             values[i] = 1;
             values[size + i] = y;
             values[2 * size + i] = x;
-            values[3 * size + i] = y * y + x * x;
+            values[3 * size + i] = y * y;
+            values[4 * size + i] = x * x;
         }
         return new Tensor(new long[] {1, COORDINATES, rows * CELLS, width}, values);
     }
@@ -195,14 +287,13 @@ public final class SoloHead extends Layer {
     private Tensor patchCentres() {
         float[] values = new float[2 * rows * columns];
         for (int i = 0; i < rows * columns; i++) {
-            values[2 * i] = coordinate(i / columns, 1, rows);
-            values[2 * i + 1] = coordinate(i % columns, 1, columns);
+            values[2 * i] = middle(i / columns);
+            values[2 * i + 1] = middle(i % columns);
         }
         return new Tensor(new long[] {1, (long) rows * columns, 2}, values);
     }
 
-    /** The distance of a cell from the middle of an axis of so many patches, in thirds of the image's height. */
-    private float coordinate(int cell, int cellsPerPatch, int patches) {
-        return 3 * ((cell + 0.5f) / cellsPerPatch - patches / 2f) / rows;
+    private static float middle(int cell) {
+        return cell + 0.5f;
     }
 }

@@ -8,21 +8,34 @@ import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.storage.Scratch;
+import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.config.TrainingLoopConfig;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /** Trains a {@link SoloHead} on the tokens of a frozen DINOv2, frame by frame. */
 public final class SoloLearner implements Learner {
+    /** Share of the channels of an image's tokens that are set to 0, so that the head does not learn its few objects by heart. */
+    private static final double DROPOUT = 0.15;
+
+    /** Share of the steps in which a head that starts from random weights has no DropLoss. */
+    private static final double UNTRUSTED = 0.15;
+
     private final TrainingConfig config;
+    private final NetworkConfig inference;
     private final List<String> classes;
     private final TokenEncoder encoder;
     private final EchoedSamples samples;
@@ -32,6 +45,7 @@ public final class SoloLearner implements Learner {
     public SoloLearner(TrainingConfig config, ClipSource clips, TokenEncoder encoder, Scratch scratch) {
         this.config = config;
         this.encoder = encoder;
+        inference = clips.inference(config.network());
         classes = clips.classes();
         samples = new EchoedSamples(clips, encoder::encode, encoder.backbone().digest(), scratch);
         head = new SoloHead(config.network(), encoder.backbone().width(), classes.size());
@@ -40,7 +54,21 @@ public final class SoloLearner implements Learner {
     @Override
     public Layer start(NDManager manager) {
         head.start(manager, config.loop().seed());
+        if (pretrained()) {
+            Map<String, NDArray> arrays = head.arrays();
+            arrays.keySet().removeIf(name -> name.startsWith(SoloHead.CLASSES));
+            try (WorkFolder folder = new WorkFolder()) {
+                WeightsFile.load(ShippedModel.INSTANCES.extract(ModelDescription.WEIGHTS, folder.path()), arrays);
+            }
+        }
         return head;
+    }
+
+    private boolean pretrained() {
+        NetworkConfig network = config.network();
+        return network.head().equals(NetworkConfig.PRETRAINED)
+                && network.weights().isEmpty()
+                && network.channels() == NetworkConfig.DEFAULT.channels();
     }
 
     @Override
@@ -60,7 +88,19 @@ public final class SoloLearner implements Learner {
                 .transpose(0, 3, 1, 2);
         NDArray tokens = stacked(batch, sample -> pass.manager().create(sample.tokens()))
                 .reshape(batch.size(), -1, encoder.backbone().width());
-        return SoloLoss.of(head.apply(pass, images, tokens), batch, random);
+        TrainingLoopConfig loop = config.loop();
+        boolean trusted = pretrained() || position >= UNTRUSTED * loop.steps() * loop.batch() * loop.accumulation();
+        return SoloLoss.of(head.apply(pass, images, tokens.muli(dropout(pass, random))), batch, trusted, random);
+    }
+
+    /** (B, 1, width): the factor of each channel. */
+    private NDArray dropout(Pass pass, SplittableRandom random) {
+        float[] factors = new float[config.loop().batch() * encoder.backbone().width()];
+        for (int i = 0; i < factors.length; i++) {
+            factors[i] = random.nextDouble() < DROPOUT ? 0 : (float) (1 / (1 - DROPOUT));
+        }
+        return pass.constant(
+                factors, config.loop().batch(), 1, encoder.backbone().width());
     }
 
     /** The result lies in the engine's own memory; see {@link EngineArrays}. */
@@ -72,7 +112,7 @@ public final class SoloLearner implements Learner {
     public void export(Path folder, long step) {
         new ModelDescription(
                         ModelDescription.GRAPH_FORMAT,
-                        config.network(),
+                        inference,
                         1,
                         "RGB bytes of any size",
                         "",
@@ -80,7 +120,7 @@ public final class SoloLearner implements Learner {
                         config.loop().seed(),
                         classes)
                 .write(folder);
-        SoloGraph.write(folder.resolve(ModelDescription.GRAPH), config.network(), encoder.backbone(), head, classes);
+        SoloGraph.write(folder.resolve(ModelDescription.GRAPH), inference, encoder.backbone(), head, classes);
     }
 
     @Override

@@ -198,7 +198,9 @@ public record ModelCard(
         /** An image in; its objects out, each with a class, a score, and a box or a mask. */
         DETECTOR,
         /** The cues of a frame (1, 16, H, W) in, its foreground (1, 1, H, W) out. Only the shipped one is used. */
-        FUSION;
+        FUSION,
+        /** An image and its tokens in, the scores and masks of its instances out. Only the shipped one is used. */
+        INSTANCES;
 
         /** Images that a model takes at a time. */
         public int pictures() {

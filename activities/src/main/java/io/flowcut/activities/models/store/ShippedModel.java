@@ -7,12 +7,15 @@ import io.flowcut.workflows.video.ModelUse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Objects;
 
 /** A model folder inside the program: an ONNX graph and its card, as {@code tools/models/export_shipped.py} writes them. */
 public final class ShippedModel {
     public static final ShippedModel OBJECTNESS = new ShippedModel("objectness");
     public static final ShippedModel FUSION = new ShippedModel("fusion");
+    public static final ShippedModel INSTANCES = new ShippedModel("instances");
 
     private final String folder;
     private final ModelCard card;
@@ -43,6 +46,15 @@ public final class ShippedModel {
                     ErrorType.MISSING_MODEL, folder + card.file() + ": its card has another SHA-256; export it again");
         }
         return graph;
+    }
+
+    /** Copies another file of its folder into one on the disk, and returns the copy. */
+    public Path extract(String file, Path into) {
+        try {
+            return Files.write(into.resolve(file), read(file));
+        } catch (IOException e) {
+            throw FlowCutException.storage(into.toString(), "cannot be written", e);
+        }
     }
 
     private byte[] read(String file) {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.trained;
 
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,11 @@ public interface ClipSource extends AutoCloseable {
     /** The names of the classes that objects may have, at least one. */
     default List<String> classes() {
         return List.of(ClassNames.NONE);
+    }
+
+    /** The network at the size at which it sees a whole frame as it saw the clips, which may be parts of enlarged frames. */
+    default NetworkConfig inference(NetworkConfig network) {
+        return network;
     }
 
     /**

@@ -16,8 +16,9 @@ public interface InstanceModel {
      *
      * @param digest SHA-256 over its files
      * @param classes the names of the classes that its objects may have
+     * @param finalMasks whether its masks are tracked from key frames, without a CRF
      */
-    record Summary(String digest, boolean seesSingleFrames, List<String> classes) {}
+    record Summary(String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks) {}
 
     /**
      * Takes the frames of one video through the model.
@@ -54,6 +55,11 @@ public interface InstanceModel {
      * @param minScore score that an object must reach
      */
     Predictor<?> predictor(VideoInfo video, IntFunction<RgbImage> frames, double minScore);
+
+    /** The objects of an image with masks of its size, by a model that sees single frames. */
+    default List<FrameObject> detect(RgbImage image, double minScore) {
+        throw new IllegalStateException("this model needs neighbouring frames");
+    }
 
     /** The objects in each frame of one clip, with masks of the given size. A model that sees whole clips gives their identities. */
     List<List<FrameObject>> predict(ClipFrames clip, int maskWidth, int maskHeight, double minScore);

@@ -1,5 +1,6 @@
 package io.flowcut.activities.training.input;
 
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
@@ -9,16 +10,19 @@ import io.flowcut.activities.random.SeededRandom;
 import io.flowcut.activities.step.ReadAhead;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;
 import io.flowcut.activities.training.input.ClipCanvas.ColourChange;
 import io.flowcut.activities.training.input.Examples.Example;
 import io.flowcut.workflows.config.AugmentationConfig;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Clips of an assembled dataset's segments or single frames, augmented: mirrored, resized and cropped, with objects of another segment
@@ -29,6 +33,14 @@ public final class DatasetClips implements ClipSource {
     /** To be raised when the same dataset and settings give other clips. */
     private static final int VERSION = 1;
 
+    /** Frames whose objects make the crowds of one image. */
+    private static final int DONORS = 6;
+
+    /** They come from so many frames across the dataset, since the first use of each costs a seek in a video. */
+    private static final int DONOR_POOL = 512;
+
+    private static final int SMALL_DATASET = 2000;
+
     private static final long ORDER = 1;
     private static final long AUGMENTATION = 2;
 
@@ -37,6 +49,7 @@ public final class DatasetClips implements ClipSource {
     private final List<String> classes;
     private final String digest;
     private final DatasetFrames frames;
+    private final NetworkConfig inference;
     private final AugmentationConfig augmentation;
     private final long seed;
     private final int clipFrames;
@@ -45,6 +58,7 @@ public final class DatasetClips implements ClipSource {
     private final int width;
     private final ReadAhead<TrainingClip> ahead;
     private long orderedEpoch = -1;
+    private boolean decoded;
     private int[] order = new int[0];
 
     private DatasetClips(
@@ -57,7 +71,9 @@ public final class DatasetClips implements ClipSource {
         DatasetSide train = dataset.train();
         examples = config.network().onDinov2() ? new SingleFrames(train) : Examples.segments(train);
         classes = train.classes();
-        augmentation = config.augmentation();
+        inference = config.network().predictsBoxes() ? InputSize.of(config.network(), examples) : config.network();
+        augmentation = config.augmentation()
+                .zoomed((double) inference.width() / config.network().width());
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
         descriptors = config.network().look();
@@ -126,24 +142,50 @@ public final class DatasetClips implements ClipSource {
     }
 
     @Override
+    public NetworkConfig inference(NetworkConfig network) {
+        return inference;
+    }
+
+    @Override
     public TrainingClip clip(long position) {
         return ahead.get(position);
     }
 
     private TrainingClip make(long position) {
+        decodeSmallDataset();
         Example host = examples.get(index(position));
         SeededRandom random = random(AUGMENTATION, position);
         ClipCanvas canvas = new ClipCanvas(clipFrames, height, width);
         int first = firstFrame(random, host);
         canvas.place(pictures(host, first), host.objects(), first, ClipPlacement.random(random, augmentation));
         if (random.uniform() < augmentation.copyPaste()) {
-            paste(canvas, random);
+            if (inference.predictsBoxes()) {
+                new CrowdPaste(
+                                Stream.generate(() -> donor(random))
+                                        .limit(DONORS)
+                                        .toList(),
+                                random)
+                        .paste(canvas, width, height);
+            } else {
+                paste(canvas, random);
+            }
         }
         ColourChange colours = ColourChange.random(random, augmentation.colour());
         if (augmentation.colour() > 0) {
             canvas.change(colours);
         }
         return canvas.clip(host.complete());
+    }
+
+    /** A training reads most frames of a small dataset, and decoding them in order is much faster than seeking each. */
+    private void decodeSmallDataset() {
+        if (!decoded && inference.predictsBoxes() && size() <= SMALL_DATASET) {
+            for (int i = 0; i < size(); i++) {
+                Example example = examples.get(i);
+                frames.read(example.video(), example.frames().get(0));
+            }
+        }
+        decoded = true;
     }
 
     private int index(long position) {
@@ -193,6 +235,17 @@ public final class DatasetClips implements ClipSource {
                 frames.height(segment.video()),
                 allDescriptors,
                 segment.video().ignored());
+    }
+
+    private CrowdPaste.Donor donor(SeededRandom random) {
+        int pool = Math.min(DONOR_POOL, size());
+        Example donor = examples.get((int) ((long) random.integer(pool) * size() / pool));
+        DatasetVideo video = donor.video();
+        RgbImage image = new RgbImage(
+                frames.width(video),
+                frames.height(video),
+                frames.read(video, donor.frames().get(0)));
+        return new CrowdPaste.Donor(image, donor.objects(), (double) width / image.width() * image.height() / height);
     }
 
     private void paste(ClipCanvas canvas, SeededRandom random) {

@@ -58,7 +58,7 @@ public final class ModelPublisher {
         }
         output.write("config.json", json(request.config()));
         output.write(SUMMARY, summary(request));
-        return request.output() + "model/";
+        return request.output() + (request.output().endsWith("/") ? "" : "/") + "model/";
     }
 
     /** Writes the files of a round's last checkpoint, unless they are too large. */

@@ -141,7 +141,7 @@ public final class TrainingTracker {
     private void describeModel(TrainingRequest training, RoundResult best, OutputFolder output) {
         String dataset = training.resumeFrom().orElseThrow().first().uri();
         try (ClipSource clips = backend.clips(dataset, training.config())) {
-            new MlflowModel(training.config().network(), best, clips.classes())
+            new MlflowModel(clips.inference(training.config().network()), best, clips.classes())
                     .files(clips.clip(0))
                     .forEach((name, content) -> output.write("model/" + name, content));
         }

@@ -11,6 +11,7 @@ import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.Configs;
 import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.activities.training.input.RedBoxes;
+import io.flowcut.workflows.config.NetworkConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,8 +58,11 @@ class EchoedSamplesTest {
                     .extracting(EncodedSample.Target::category)
                     .containsExactly(0, 1);
             byte[] coverage = first.targets().get(0).coverage();
+            // The boxes of 20x24 are small, so the sample is a crop of an enlarged frame.
+            double zoom = (double) clips.inference(NetworkConfig.DEFAULT).width() / RedBoxes.WIDTH;
+            assertThat(zoom).isEqualTo(1.5);
             assertThat(IntStream.range(0, coverage.length).map(i -> coverage[i]).sum())
-                    .isEqualTo(20 * 24);
+                    .isBetween(20 * 24 + 1, 30 * 36);
             assertThat(new EchoedSamples(clips, encoder, "another", scratch)
                             .batch(0, 1)
                             .get(0)

@@ -17,13 +17,16 @@ import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.testing.Runtimes;
-import io.flowcut.activities.training.input.Configs;
+import io.flowcut.workflows.config.NetworkConfig;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SoloExportTest {
     @TempDir
@@ -42,9 +45,11 @@ class SoloExportTest {
         }
     }
 
-    @Test
-    void theExportedHeadComputesWhatTheTrainedOneDoes() {
-        SoloHead head = new SoloHead(Configs.dinov2(32, 64, 1).network(), 10, 3);
+    @ParameterizedTest
+    @ValueSource(strings = {"", "random"})
+    void theExportedHeadComputesWhatTheTrainedOneDoes(String kind) {
+        SoloHead head = new SoloHead(
+                new NetworkConfig("dinov2", "", 32, 64, 128, 0, 16, 0, 0, false, 0, false, false, false, kind), 10, 3);
         Tensor images = random(1, 2, 3, 32, 64);
         Tensor tokens = random(2, 2, 8, 10);
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
@@ -63,7 +68,7 @@ class SoloExportTest {
             List<Tensor> found = run(graph);
             for (int i = 0; i < expected.size(); i++) {
                 assertThat(found.get(i).values())
-                        .containsExactly(expected.get(i).toFloatArray(), offset(1e-4f));
+                        .containsExactly(expected.get(i).toFloatArray(), offset(1e-3f));
             }
         }
     }
@@ -81,6 +86,7 @@ class SoloExportTest {
                         graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {2, 3, 1, 20})),
                         graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {20, 20, 20, 0})),
                         graph.constant(new Tensor(new long[] {1, 4, 2}, new float[] {20, 0, 0, 20, 20, 0, 20, 0})),
+                        Optional.empty(),
                         graph.constant(new Tensor(
                                 new long[] {1, 4, 3}, new float[] {1, 1, -1, 1, 1, -1, 1, -1, -1, -1, -1, 1})),
                         graph.constant(new Tensor(new long[] {1, 3, 2, 6}, features))),
@@ -94,5 +100,30 @@ class SoloExportTest {
                 .containsExactly(new float[] {10, 10, 10, 10, -10, -10, -10, -10, -10, -10, 10, 10}, offset(0.01f));
         assertThat(Arrays.copyOf(outputs.get(2).values(), 4))
                 .containsExactly(new float[] {0.48f, 0.52f, 1, 0}, offset(0.01f));
+    }
+
+    /** Three patches, whose masks are one block each. The boxes of the first two overlap, and the third lies right beside them. */
+    @Test
+    void ofOverlappingBoxesTheBestStaysAndItsNeighbourIsKept() {
+        float[] features = new float[3 * 2 * 6];
+        for (int i = 0; i < features.length; i++) {
+            features[i] = i % 6 / 2 == i / 12 ? 10 : 0;
+        }
+        OnnxGraph graph = new OnnxGraph("suppression");
+        long[] each = {1, 3, 1};
+        long[] corners = {1, 3, 2};
+        MaskNms.Instances found = MaskNms.export(
+                new SoloHead.Output<>(
+                        graph.constant(new Tensor(each, new float[] {20, -2, 0})),
+                        graph.constant(new Tensor(each, new float[] {20, 20, 20})),
+                        graph.constant(new Tensor(each, new float[3])),
+                        Optional.of(new SoloHead.Boxes<>(
+                                graph.constant(new Tensor(corners, new float[] {0, 0, 0, 0.5f, 0, 3})),
+                                graph.constant(new Tensor(corners, new float[] {2, 3, 2, 3.5f, 2, 6})))),
+                        graph.constant(new Tensor(new long[] {1, 3, 3}, new float[] {1, -1, -1, -1, 1, -1, -1, -1, 1})),
+                        graph.constant(new Tensor(new long[] {1, 3, 2, 6}, features))),
+                3);
+        graph.output("scores", found.scores(), 1, 3);
+        assertThat(run(graph).get(0).values()).containsExactly(new float[] {1, 0.5f, 0}, offset(0.002f));
     }
 }

@@ -10,21 +10,28 @@ import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.solo.EncodedSample.Target;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class SoloLossTest {
     /** One image of two patches, whose masks have 4x8 pixels. */
     private static float[] terms(float objectness, Target... targets) {
+        return terms(objectness, false, Optional.empty(), targets);
+    }
+
+    private static float[] terms(float objectness, boolean complete, Optional<Float> boxSide, Target... targets) {
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             SoloHead.Output<NDArray> output = new SoloHead.Output<>(
                     manager.create(new float[] {objectness, -30}, new Shape(1, 2, 1)),
                     manager.zeros(new Shape(1, 2, 1)),
                     manager.zeros(new Shape(1, 2, 2)),
+                    boxSide.map(side -> new SoloHead.Boxes<>(
+                            manager.zeros(new Shape(1, 2, 2)), manager.full(new Shape(1, 2, 2), side))),
                     manager.zeros(new Shape(1, 2, 3)),
                     manager.ones(new Shape(1, 3, 4, 8)));
-            EncodedSample sample = new EncodedSample(new byte[0], new float[0], List.of(targets));
-            return SoloLoss.of(output, List.of(sample), new SplittableRandom(0))
+            EncodedSample sample = new EncodedSample(new byte[0], new float[0], List.of(targets), complete);
+            return SoloLoss.of(output, List.of(sample), true, new SplittableRandom(0))
                     .layers()
                     .toFloatArray();
         }
@@ -55,5 +62,19 @@ class SoloLossTest {
         float[] terms = terms(0);
         assertThat(terms[0]).isPositive();
         assertThat(terms[1] + terms[2]).isZero();
+    }
+
+    @Test
+    void aConfidentPatchWithoutALabelIsPenalisedOnlyInACompleteFrame() {
+        assertThat(terms(3, false, Optional.empty())[0]).isCloseTo(0, within(1e-6f));
+        assertThat(terms(3, true, Optional.empty())[0]).isGreaterThan(10);
+    }
+
+    @Test
+    void theBoxOfTheLabelCostsLeast() {
+        Target target = inFirstPatch(16, false);
+        assertThat(terms(5, false, Optional.of(0.25f), target)[0])
+                .isLessThan(terms(5, false, Optional.of(0.1f), target)[0])
+                .isLessThan(terms(5, false, Optional.of(1f), target)[0]);
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 public final class Configs {
     /** The network of the preset tiny. */
     public static final NetworkConfig TINY =
-            new NetworkConfig("tiny", "", 96, 160, 64, 4, 12, 3, 128, false, 2, true, true, true);
+            new NetworkConfig("tiny", "", 96, 160, 64, 4, 12, 3, 128, false, 2, true, true, true, "");
 
     private Configs() {}
 

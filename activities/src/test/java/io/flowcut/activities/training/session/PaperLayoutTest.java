@@ -21,7 +21,21 @@ class PaperLayoutTest {
     void trains() {
         TrainingConfig small = TinyTraining.config(4, 1, 1, 6, 32);
         NetworkConfig network = new NetworkConfig(
-                "resnet50", "", TinyTraining.HEIGHT, TinyTraining.WIDTH, 32, 4, 6, 4, 64, true, 2, false, false, false);
+                "resnet50",
+                "",
+                TinyTraining.HEIGHT,
+                TinyTraining.WIDTH,
+                32,
+                4,
+                6,
+                4,
+                64,
+                true,
+                2,
+                false,
+                false,
+                false,
+                "");
         TrainingConfig config = new TrainingConfig(network, small.loop(), small.augmentation(), small.rounds());
         try (DjlTrainingSession session =
                 TinyTraining.open(config, new ShapeClips(1, TinyTraining.HEIGHT, TinyTraining.WIDTH))) {

@@ -28,7 +28,8 @@ final class TinyTraining {
             int steps, int batch, int accumulation, int queries, int channels, int height, int width) {
         TrainingLoopConfig loop = TrainingLoopConfig.DEFAULT;
         return new TrainingConfig(
-                new NetworkConfig("tiny", "", height, width, channels, 4, queries, 3, 64, false, 2, true, false, true),
+                new NetworkConfig(
+                        "tiny", "", height, width, channels, 4, queries, 3, 64, false, 2, true, false, true, ""),
                 new TrainingLoopConfig(
                         steps,
                         batch,

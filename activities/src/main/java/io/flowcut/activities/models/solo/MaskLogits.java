@@ -1,0 +1,96 @@
+package io.flowcut.activities.models.solo;
+
+import io.flowcut.activities.mask.BinaryMask;
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.BoxedMask;
+import io.flowcut.activities.mask.FrameObject;
+import io.flowcut.activities.models.layers.Tensor;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The instances of a batch of frames, as the head gives them.
+ *
+ * @param scores (frames, instances)
+ * @param logits (frames, instances, rows, columns)
+ */
+record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
+    /** A score of 1 would say that a person checked the mask. */
+    private static final double HIGHEST_SCORE = 0.999;
+
+    /**
+     * The disjoint masks of a frame at a size, by the indices of their instances in the batch. Where masks overlap, a pixel goes to the
+     * instance with the highest product of score and probability.
+     */
+    Map<Integer, FrameObject> masks(int frame, double minScore, int width, int height) {
+        int count = scores.length(1);
+        int[] owner = new int[width * height];
+        Arrays.fill(owner, -1);
+        float[] best = new float[owner.length];
+        Map<Integer, Box> boxes = new TreeMap<>();
+        for (int instance = frame * count; instance < (frame + 1) * count; instance++) {
+            float score = scores.values()[instance];
+            Optional<Box> reach = score > 0 && score >= minScore ? reach(instance, width, height) : Optional.empty();
+            if (reach.isEmpty()) {
+                continue;
+            }
+            Box box = reach.get();
+            boxes.put(instance, box);
+            for (int y = box.top(); y < box.bottom(); y++) {
+                for (int x = box.left(); x < box.right(); x++) {
+                    float logit = at(instance, (x + 0.5f) * columns / width - 0.5f, (y + 0.5f) * rows / height - 0.5f);
+                    float claim = logit > 0 ? score / (1 + (float) Math.exp(-logit)) : 0;
+                    if (claim > best[y * width + x]) {
+                        best[y * width + x] = claim;
+                        owner[y * width + x] = instance;
+                    }
+                }
+            }
+        }
+        Map<Integer, FrameObject> masks = new TreeMap<>();
+        boxes.forEach((instance, box) -> {
+            BinaryMask inside = BinaryMask.where(
+                    box.width(),
+                    box.height(),
+                    new Box(0, 0, box.width(), box.height()),
+                    i -> owner[(box.top() + i / box.width()) * width + box.left() + i % box.width()] == instance);
+            if (inside.area() > 0) {
+                double score = Math.min(HIGHEST_SCORE, scores.values()[instance]);
+                masks.put(instance, new FrameObject(new BoxedMask(box, inside).inFrame(width, height), score));
+            }
+        });
+        return masks;
+    }
+
+    /** The pixels that a positive logit of an instance can reach, so that work on a small object does not grow with the frame. */
+    private Optional<Box> reach(int instance, int width, int height) {
+        int first = instance * rows * columns;
+        return BinaryMask.where(columns, rows, new Box(0, 0, columns, rows), i -> logits[first + i] > 0)
+                .box()
+                .map(cells -> {
+                    int left = (cells.left() - 1) * width / columns;
+                    int top = (cells.top() - 1) * height / rows;
+                    return new Box(
+                                    left,
+                                    top,
+                                    (cells.right() + 1) * width / columns + 1 - left,
+                                    (cells.bottom() + 1) * height / rows + 1 - top)
+                            .within(new Box(0, 0, width, height));
+                });
+    }
+
+    /** Bilinear, with the border repeated. */
+    private float at(int instance, float x, float y) {
+        int left = Math.max(0, (int) x);
+        int top = Math.max(0, (int) y);
+        int upper = (instance * rows + top) * columns + left;
+        int lower = top + 1 < rows ? upper + columns : upper;
+        int right = left + 1 < columns ? 1 : 0;
+        float across = Math.max(0, x - left);
+        float above = logits[upper] + across * (logits[upper + right] - logits[upper]);
+        float below = logits[lower] + across * (logits[lower + right] - logits[lower]);
+        return above + Math.max(0, y - top) * (below - above);
+    }
+}
