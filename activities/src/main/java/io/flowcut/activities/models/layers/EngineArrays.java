@@ -41,6 +41,11 @@ public final class EngineArrays {
         }
     }
 
+    /** An array without values below a floor, with gradients. The floor is an array for the same reason as in {@link #scale}. */
+    public static NDArray atLeast(NDArray array, float floor) {
+        return array.maximum(create(array.getManager(), new float[] {floor}, new Shape()));
+    }
+
     /**
      * An array in another type, with gradients. DJL's own {@code toType} has none where the type changes (and ends the
      * process where it is BFLOAT16); a copy into an array of that type has.

@@ -3,7 +3,6 @@ package io.flowcut.activities.models.solo;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDArrays;
 import ai.djl.ndarray.NDList;
-import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
@@ -193,7 +192,7 @@ public final class SoloHead extends Layer {
 
     /** Further down, its gradients would be subnormal numbers, with which a CPU computes many times as slowly. */
     private static NDArray gelu(NDArray input) {
-        return Activation.gelu(input.maximum(EngineArrays.create(input.getManager(), new float[] {-5}, new Shape())));
+        return Activation.gelu(EngineArrays.atLeast(input, -5));
     }
 
     /** The same as {@link #apply}, in an ONNX graph that takes images of any size. */

@@ -239,10 +239,9 @@ final class SoloLoss {
         long kernel = output.kernels().getShape().get(2);
         NDArray rows =
                 EngineArrays.create(manager, chosen, new Shape(batch, MASKS, 1)).broadcast(batch, MASKS, kernel);
-        NDArray logits = output.kernels()
-                .gather(rows, 1)
-                .matMul(output.features().reshape(batch, kernel, pixels))
-                .maximum(EngineArrays.create(manager, new float[] {LOWEST_LOGIT}, new Shape()));
+        NDArray logits = EngineArrays.atLeast(
+                output.kernels().gather(rows, 1).matMul(output.features().reshape(batch, kernel, pixels)),
+                LOWEST_LOGIT);
         NDArray truth = EngineArrays.create(manager, masks, logits.getShape());
         int count = Math.max(1, maskCount);
         // Small objects count as much as large ones. The logarithm keeps a mask that is far off from outweighing the

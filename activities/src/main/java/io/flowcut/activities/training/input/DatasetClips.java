@@ -239,7 +239,7 @@ public final class DatasetClips implements ClipSource {
 
     private CrowdPaste.Donor donor(SeededRandom random) {
         int pool = Math.min(DONOR_POOL, size());
-        Example donor = examples.get((int) ((long) random.integer(pool) * size() / pool));
+        Example donor = examples.spread(random.integer(pool), pool);
         DatasetVideo video = donor.video();
         RgbImage image = new RgbImage(
                 frames.width(video),

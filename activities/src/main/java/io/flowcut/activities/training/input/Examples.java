@@ -11,6 +11,11 @@ interface Examples {
 
     Example get(int index);
 
+    /** One of so many examples that are spread evenly over all. */
+    default Example spread(int index, int count) {
+        return get((int) ((long) index * size() / count));
+    }
+
     /**
      * Frames of a video, and objects with a mask in each of them.
      *

@@ -20,7 +20,7 @@ final class InputSize {
     static NetworkConfig of(NetworkConfig network, Examples examples) {
         int count = Math.min(SAMPLES, examples.size());
         double[] shares = IntStream.range(0, count)
-                .mapToObj(i -> examples.get((int) ((long) i * examples.size() / count)))
+                .mapToObj(i -> examples.spread(i, count))
                 .flatMap(example -> example.objects().stream())
                 .map(object -> object.masks().get(0))
                 .mapToDouble(mask -> (double) mask.area() / mask.width() / mask.height())
