@@ -2,6 +2,7 @@ package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.dataset.Coverage;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.MaskMatcher;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
@@ -17,7 +18,7 @@ import java.util.function.IntToDoubleFunction;
 
 /**
  * Stage 2's filters (FlowCut, arXiv 2505.13174, section 3.2: frames at most four apart, masks that match with an IoU
- * above 0.5), and those on quality and size. Segments of a video whose objects have the very masks of an earlier one,
+ * above 0.5, here also after alignment), and those on quality and size. Segments of a video whose objects have the very masks of an earlier one,
  * as in a video that stands still, count once. Segments come video by video.
  */
 final class SegmentFilter {
@@ -101,7 +102,7 @@ final class SegmentFilter {
             }
         }
         for (Rle mask : object.masks().subList(1, object.masks().size())) {
-            if (!(previous.iou(mask) > config.minIou())) {
+            if (!(new MaskMatcher(config.minIou()).alignedIou(previous, mask) > config.minIou())) {
                 iou++;
                 return false;
             }

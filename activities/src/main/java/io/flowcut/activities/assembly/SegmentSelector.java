@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 final class SegmentSelector {
     private static final String STEP = "select";
     /** To be raised when the selection changes for the same segments. */
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     /**
      * A segment that passed the filters.

@@ -1,9 +1,13 @@
 package io.flowcut.activities.matching;
 
+import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.mask.BoxedMask;
+import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.HungarianAssignment;
 import io.flowcut.activities.mask.Rle;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToDoubleBiFunction;
 
 /**
  * One-to-one match of the masks of two frames: of all matches whose pairs exceed the IoU gate, the one with the
@@ -24,6 +28,36 @@ public final class MaskMatcher {
 
     /** Per earlier mask the index of its later one, or {@link #NONE}. All masks have the size of the frame. */
     public int[] match(List<Rle> earlier, List<Rle> later) {
+        return match(earlier, later, Rle::iou);
+    }
+
+    /** The same for objects. Those of one identity are compared by {@link #alignedIou}, so that small, fast ones have partners too. */
+    int[] matchObjects(List<FrameObject> earlier, List<FrameObject> later) {
+        return match(
+                earlier,
+                later,
+                (first, second) -> first.identity() != null && first.identity().equals(second.identity())
+                        ? alignedIou(first.mask(), second.mask())
+                        : first.mask().iou(second.mask()));
+    }
+
+    /** The IoU of two masks of one object. Where that is below the gate, the centres of their boxes are aligned first. */
+    public double alignedIou(Rle first, Rle second) {
+        double iou = first.iou(second);
+        if (iou > minIou || first.area() == 0 || second.area() == 0) {
+            return iou;
+        }
+        BoxedMask one = BoxedMask.of(first);
+        BoxedMask other = BoxedMask.of(second);
+        Box from = one.box();
+        Box to = other.box();
+        return one.moved(
+                        (to.left() + to.right() - from.left() - from.right()) / 2.0,
+                        (to.top() + to.bottom() - from.top() - from.bottom()) / 2.0)
+                .iou(other);
+    }
+
+    private <T> int[] match(List<T> earlier, List<T> later, ToDoubleBiFunction<T, T> iou) {
         if (earlier.isEmpty() || later.isEmpty()) {
             int[] none = new int[earlier.size()];
             Arrays.fill(none, NONE);
@@ -32,7 +66,7 @@ public final class MaskMatcher {
         double[][] cost = new double[earlier.size()][later.size()];
         for (int i = 0; i < cost.length; i++) {
             for (int j = 0; j < cost[i].length; j++) {
-                cost[i][j] = cost(earlier.get(i).iou(later.get(j)));
+                cost[i][j] = cost(iou.applyAsDouble(earlier.get(i), later.get(j)));
             }
         }
         int[] partners = HungarianAssignment.solve(cost);

@@ -2,7 +2,7 @@ package io.flowcut.activities.matching;
 
 import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.FrameObjects;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayDeque;
@@ -55,11 +55,14 @@ public final class SegmentBuilder {
         return video.tracks().stream().mapToInt(track -> track.masks().size()).sum();
     }
 
-    /** The masks that tracks have in a frame, each with the score and the class of its track. */
+    /** The masks that tracks have in a frame, each with the identity, the score and the class of its track. */
     private static List<FrameObject> ofTracks(MasksByFrame<Track> masks, int frame) {
         return masks.at(frame).stream()
                 .map(seen -> new FrameObject(seen.mask().mask(), seen.track().score())
-                        .with(null, seen.track().className(), null))
+                        .with(
+                                new Identity(0, seen.track().id(), true),
+                                seen.track().className(),
+                                null))
                 .toList();
     }
 
@@ -90,7 +93,7 @@ public final class SegmentBuilder {
     }
 
     private List<Segment.SegmentObject> objects(List<FrameObject> earlier, List<FrameObject> later) {
-        int[] partners = matcher.match(outlines(earlier), outlines(later));
+        int[] partners = matcher.matchObjects(earlier, later);
         List<Segment.SegmentObject> objects = new ArrayList<>();
         for (int i = 0; i < partners.length; i++) {
             if (partners[i] != MaskMatcher.NONE) {
@@ -101,9 +104,5 @@ public final class SegmentBuilder {
             }
         }
         return objects;
-    }
-
-    private static List<Rle> outlines(List<FrameObject> masks) {
-        return masks.stream().map(FrameObject::mask).toList();
     }
 }

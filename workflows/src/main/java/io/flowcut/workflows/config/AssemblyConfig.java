@@ -9,7 +9,7 @@ import io.flowcut.workflows.upgrade.Strict;
  *
  * @param maxGap most frames between two neighbouring frames of a segment; 4 in the paper
  * @param minIou IoU that an object's masks in neighbouring frames of a segment must exceed; 0.5 in the paper
- * @param minArea share of the image that each mask of an object must reach
+ * @param minArea share of the image that each mask of an object must reach; the default is 8 pixels at 854x480
  */
 @Section("assembly")
 public record AssemblyConfig(
@@ -33,5 +33,5 @@ public record AssemblyConfig(
         @Setting(value = "random seed that decides which videos are kept for validation", min = 0, max = 1e9)
         int seed)
         implements Strict {
-    public static final AssemblyConfig DEFAULT = new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0.1, 0);
+    public static final AssemblyConfig DEFAULT = new AssemblyConfig(4, 0.5, 0.35, 0.00002, 0, 0.1, 0);
 }

@@ -49,7 +49,7 @@ import java.util.stream.Stream;
  */
 public final class LabelSelector {
     /** To be raised when other tracks are selected from the same predictions. */
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
 
     private final InstanceModel model;
     private final ArtifactStore store;
