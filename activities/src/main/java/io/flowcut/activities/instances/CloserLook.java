@@ -52,10 +52,14 @@ record CloserLook(Box window, int rows, int columns, int step) {
                 .within(new Box(0, 0, width, height));
         int step = (int)
                 Math.max(SHORTEST_STEP, Math.min(LONGEST_STEP, Math.rint(framesPerSecond / KEY_FRAMES_PER_SECOND)));
+        return Optional.of(of(window, step));
+    }
+
+    static CloserLook of(Box window, int step) {
         double patches = Math.max(
                 InstanceNetwork.FEWEST_PATCHES, Math.min(step * PATCHES_PER_FRAME, window.area() / FINEST / FINEST));
         int down = (int) Math.max(1, Math.rint(Math.sqrt(patches * window.height() / window.width())));
-        return Optional.of(new CloserLook(window, down, (int) Math.ceil(patches / down), step));
+        return new CloserLook(window, down, (int) Math.ceil(patches / down), step);
     }
 
     /** @param frame counted from the first of a part of so many frames */

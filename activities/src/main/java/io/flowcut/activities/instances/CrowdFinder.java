@@ -1,6 +1,7 @@
 package io.flowcut.activities.instances;
 
-import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.flow.CoarseFlow;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.instances.ObjectFinder.Chunk;
 import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.FrameObject;
@@ -9,37 +10,41 @@ import io.flowcut.activities.mask.KeyFrameCodec;
 import io.flowcut.activities.mask.ProposalCodec;
 import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.motion.Median;
 import io.flowcut.activities.step.ChunkedRecords;
 import io.flowcut.activities.step.FrameRunner;
-import io.flowcut.activities.step.FrameStep;
 import io.flowcut.activities.step.SharedTime;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.RecordStore;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
+import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
  * Finds the instances that motion misses or merges, in the shots whose objects are {@linkplain Census small or many}. The {@link InstanceNetwork}
- * takes a {@link CloserLook} at their key frames, and {@link Resemblance} keeps what looks like the things that move.
+ * takes a {@link CloserLook} at their key frames, and {@link Resemblance} keeps what looks like the things that move. Where only
+ * {@link TinyObjects} move before a fixed camera, these take the place of what motion found.
  */
 public final class CrowdFinder {
-    private static final int VERSION = 3;
+    private static final int VERSION = 5;
 
-    /** Weaker instances continue no track. */
-    private static final double WEAKEST = 0.25;
+    /** The median motion of a fixed camera, in cells of the flow a frame. */
+    private static final double STILL = 0.02;
 
     /** Frames between the empty key frames of the other parts, which end the tracks of their neighbours. */
     private static final int IDLE_STEP = 8;
@@ -87,6 +92,19 @@ public final class CrowdFinder {
         }
     }
 
+    /** The frames of the parts with tiny objects, except for their key frames. */
+    public static BitSet tinyFrames(RecordStore store, List<Chunk> chunks) {
+        BitSet tiny = new BitSet();
+        try (ChunkedRecords records = new ChunkedRecords(0, store, chunks, Chunk::frames, Chunk::objects)) {
+            IntStream.range(0, chunks.get(chunks.size() - 1).frames().end())
+                    .filter(frame -> CODEC.decode(records.next())
+                            .filter(FrameObjects::partial)
+                            .isPresent())
+                    .forEach(tiny::set);
+        }
+        return tiny;
+    }
+
     /**
      * Stores the objects of each key frame. It goes on at the first chunk that is missing.
      *
@@ -102,28 +120,42 @@ public final class CrowdFinder {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             PartWriter writer = new PartWriter(store, chunks, shots, progress);
             StepProgress searched = progress.tally("frames searched for more objects");
-            int counted = 0;
+            FrameRange shot = null;
             Census census = new Census();
             for (FrameRange part : writer.parts()) {
-                if (part.first() >= counted) {
+                if (shot == null || part.first() >= shot.end()) {
                     int found = Collections.binarySearch(shots, part.first());
-                    FrameRange shot = PartWriter.shot(shots, found >= 0 ? found : -found - 2, video.frames());
-                    counted = shot.end();
+                    shot = PartWriter.shot(shots, found >= 0 ? found : -found - 2, video.frames());
+
                     census = new Census();
                     for (FrameRange each : PartWriter.parts(shot)) {
                         census.add(read(motion, each, searched));
                     }
                 }
-                if (!census.isSmallOrMany()) {
+                List<List<FrameObject>> tiny = hasFixedCamera(motion, part)
+                        ? new TinyObjects(
+                                        new FrameSize(video.width(), video.height()),
+                                        frames,
+                                        () -> searched.finished(0))
+                                .process(part, shot)
+                        : List.of();
+                Function<CloserLook, List<Optional<FrameObjects>>> detect =
+                        look -> detect(look, part, frames.get(), searched);
+                if (!tiny.isEmpty()) {
+                    writer.add(withTiny(part, tiny, detect));
+                } else if (census.isSmallOrMany()) {
+                    List<List<FrameObject>> moving = read(motion, part, searched);
+                    double duration = seconds.applyAsDouble(part.end() - 1) - seconds.applyAsDouble(part.first());
+                    writer.add(CloserLook.of(
+                                    moving,
+                                    video.width(),
+                                    video.height(),
+                                    duration > 0 ? (part.size() - 1) / duration : 0)
+                            .map(look -> rated(detect.apply(look), moving))
+                            .orElseGet(() -> idle(part)));
+                } else {
                     writer.add(idle(part));
-                    continue;
                 }
-                List<List<FrameObject>> moving = read(motion, part, searched);
-                double duration = seconds.applyAsDouble(part.end() - 1) - seconds.applyAsDouble(part.first());
-                writer.add(CloserLook.of(
-                                moving, video.width(), video.height(), duration > 0 ? (part.size() - 1) / duration : 0)
-                        .map(look -> rated(detect(new KeyFrameStep(look, part, frames.get()), searched), moving))
-                        .orElseGet(() -> idle(part)));
             }
             return StepStats.timed(ObjectFinder.STEP, time.seconds());
         }
@@ -140,12 +172,48 @@ public final class CrowdFinder {
         return masks;
     }
 
-    private List<Optional<FrameObjects>> detect(KeyFrameStep step, StepProgress progress) {
+    private boolean hasFixedCamera(List<Chunk> chunks, FrameRange part) {
+        try (ChunkedRecords flows = new ChunkedRecords(part.first(), store, chunks, Chunk::frames, Chunk::coarseFlow)) {
+            return Median.of(IntStream.range(0, part.size())
+                            .mapToObj(t -> CoarseFlow.decode(flows.next()).camera())
+                            .mapToDouble(camera -> Math.hypot(camera.x(0, 0), camera.y(0, 0)))
+                            .toArray())
+                    < STILL;
+        }
+    }
+
+    /**
+     * Tiny objects in every frame, and in key frames the network's instances that stand beside them. Tiny objects fill no patch, so they are no
+     * examples for {@link Resemblance}.
+     */
+    private List<byte[]> withTiny(
+            FrameRange part, List<List<FrameObject>> tiny, Function<CloserLook, List<Optional<FrameObjects>>> detect) {
+        // Each frame counts as a step of tracking now, and a longer gap would end the network's tracks.
+        CloserLook look = CloserLook.of(new Box(0, 0, video.width(), video.height()), MatchingConfig.DEFAULT.maxGap());
+        List<Optional<FrameObjects>> keys =
+                movingOnly ? Collections.nCopies(part.size(), Optional.empty()) : detect.apply(look);
+        return IntStream.range(0, part.size())
+                .mapToObj(t -> {
+                    List<FrameObject> all = new ArrayList<>(tiny.get(t));
+                    for (FrameObject instance :
+                            keys.get(t).map(FrameObjects::objects).orElse(List.of())) {
+                        if (tiny.get(t).stream().noneMatch(one -> one.mask().iou(instance.mask()) > 0)) {
+                            all.add(new FrameObject(instance.mask(), Math.sqrt(instance.score())));
+                        }
+                    }
+                    return CODEC.encode(Optional.of(new FrameObjects(
+                            part.first() + t, video.width(), video.height(), all, !look.isKeyFrame(t, part.size()))));
+                })
+                .toList();
+    }
+
+    private List<Optional<FrameObjects>> detect(
+            CloserLook look, FrameRange part, FrameSource source, StepProgress progress) {
         List<Optional<FrameObjects>> found = new ArrayList<>();
-        try (step) {
+        try (CloserLookStep step = new CloserLookStep(network, video, look, part, source)) {
             runner.runParts(
                     step,
-                    step.part.size(),
+                    part.size(),
                     progress.attempt(),
                     record -> found.add(CODEC.decode(record)),
                     () -> progress.finished(0));
@@ -157,8 +225,14 @@ public final class CrowdFinder {
         Resemblance resemblance = new Resemblance();
         Set<FrameObject> confirmed = Collections.newSetFromMap(new IdentityHashMap<>());
         for (int t = 0; t < found.size(); t++) {
-            for (FrameObject instance : found.get(t).map(FrameObjects::objects).orElse(List.of())) {
-                if (Resemblance.isConfirmed(instance, moving.get(t))) {
+            if (found.get(t).isEmpty()) {
+                continue;
+            }
+            List<FrameObject> enlarged = moving.get(t).stream()
+                    .map(one -> one.resized(video.width(), video.height()))
+                    .toList();
+            for (FrameObject instance : found.get(t).orElseThrow().objects()) {
+                if (Resemblance.isConfirmed(instance, enlarged)) {
                     resemblance.confirm(instance);
                     confirmed.add(instance);
                 }
@@ -171,7 +245,7 @@ public final class CrowdFinder {
                         key.objects().stream()
                                 .filter(instance -> !movingOnly || confirmed.contains(instance))
                                 .map(resemblance::rate)
-                                .filter(instance -> instance.score() >= WEAKEST)
+                                .filter(instance -> instance.score() >= CloserLookStep.WEAKEST)
                                 .toList()))))
                 .toList();
     }
@@ -187,68 +261,5 @@ public final class CrowdFinder {
 
     private FrameObjects objects(int frame, List<FrameObject> objects) {
         return new FrameObjects(frame, video.width(), video.height(), objects);
-    }
-
-    /** @param image the window of a key frame */
-    private record Input(int frame, Optional<RgbImage> image) {}
-
-    /** The network's instances in each key frame of a part, whose frames it counts from 0. */
-    private final class KeyFrameStep implements FrameStep<Input> {
-        private final CloserLook look;
-        private final FrameRange part;
-        private final FrameSource source;
-
-        /** @param source closed with this */
-        KeyFrameStep(CloserLook look, FrameRange part, FrameSource source) {
-            this.look = look;
-            this.part = part;
-            this.source = source;
-        }
-
-        @Override
-        public Input read(int index) {
-            int frame = part.first() + index;
-            return new Input(
-                    frame,
-                    look.isKeyFrame(index, part.size())
-                            ? Optional.of(source.read(frame).cut(look.window()))
-                            : Optional.empty());
-        }
-
-        @Override
-        public List<byte[]> compute(List<Input> inputs) {
-            return inputs.stream()
-                    .map(input -> CODEC.encode(input.image().map(image -> objects(input.frame(), instances(image)))))
-                    .toList();
-        }
-
-        private List<FrameObject> instances(RgbImage image) {
-            Box window = look.window();
-            return network.detect(image, look.rows(), look.columns(), WEAKEST).stream()
-                    .map(one -> one.with(one.mask().placed(window.left(), window.top(), video.width(), video.height())))
-                    .toList();
-        }
-
-        /** One key frame in each, so that they are computed side by side. */
-        @Override
-        public int batch() {
-            return look.step();
-        }
-
-        /** The image, its window, the owner of each pixel and the network's buffers, shared among the frames of a step. */
-        @Override
-        public long bytes() {
-            return (14L * video.width() * video.height() + (64 << 20)) / look.step();
-        }
-
-        @Override
-        public int place() {
-            return 2;
-        }
-
-        @Override
-        public void close() {
-            source.close();
-        }
     }
 }

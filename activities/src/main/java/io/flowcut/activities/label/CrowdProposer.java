@@ -12,6 +12,7 @@ import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.BitSet;
 
 /** Proposes what the shipped instance network finds where the objects of a {@link MotionProposer} are small or many. */
 record CrowdProposer(MotionProposer motion, InstanceNetwork network) implements Proposer {
@@ -29,6 +30,12 @@ record CrowdProposer(MotionProposer motion, InstanceNetwork network) implements 
     @Override
     public boolean isIdle(ChunkKeys keys, ArtifactStore store) {
         return !CrowdFinder.foundAny(store, keys.ofChunks());
+    }
+
+    /** Optical flow spreads the motion of tiny objects over the floor around them. */
+    @Override
+    public BitSet exclusiveFrames(ChunkKeys keys, ArtifactStore store) {
+        return CrowdFinder.tinyFrames(store, keys.ofChunks());
     }
 
     /** To be called after that of motion. */

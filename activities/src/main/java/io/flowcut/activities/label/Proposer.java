@@ -9,6 +9,7 @@ import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 
@@ -42,6 +43,11 @@ public interface Proposer {
     /** Whether it only adds to another one, and has added nothing to a video. Its objects are then not tracked. */
     default boolean isIdle(ChunkKeys keys, ArtifactStore store) {
         return false;
+    }
+
+    /** The frames of the view in which weaker proposers are known to fail. Their tracks that lie mostly in these are left out. */
+    default BitSet exclusiveFrames(ChunkKeys keys, ArtifactStore store) {
+        return new BitSet();
     }
 
     /** The key of the objects of a chunk. It covers all that they depend on, and loads no network. */

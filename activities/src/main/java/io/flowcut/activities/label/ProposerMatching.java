@@ -13,12 +13,14 @@ import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.storage.JsonLines;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -50,7 +52,7 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, StepProgress progr
                         shots,
                         plan.config().matching(),
                         plan.proposers() + " " + TrackCombination.VERSION,
-                        (tracks, spill) -> combine(tracks, plan, spill),
+                        (tracks, spill) -> combine(tracks, proposers, plan, spill),
                         progress);
         Set<String> used = new HashSet<>();
         VideoTracks.forEach(store, combined.tracks(), progress, track -> used.add(track.className()));
@@ -82,7 +84,7 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, StepProgress progr
     }
 
     /** A weaker proposer first meets its neighbour in the order, so that prompts see all that the others found together. */
-    private List<Track> combine(List<List<Track>> found, Plan plan, MaskSpill spill) {
+    private List<Track> combine(List<List<Track>> found, List<ChunkKeys> proposers, Plan plan, MaskSpill spill) {
         boolean prompted = plan.has(Plan.Proposer.PROMPTS);
         StepProgress frames = progress.tally("frames combined");
         Runnable alive = () -> frames.finished(0);
@@ -97,9 +99,27 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, StepProgress progr
             TrackCombination.Masks preferred = prompted && i == 0
                     ? TrackCombination.Masks.FIXED
                     : plan.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
-            tracks = new TrackCombination(all.get(i), tracks, preferred).process(spill, alive);
+            tracks = new TrackCombination(all.get(i), admitted(tracks, proposers.get(i)), preferred)
+                    .process(spill, alive);
         }
         return tracks;
+    }
+
+    private List<Track> admitted(List<Track> weak, ChunkKeys stronger) {
+        View view = View.of(video, store);
+        BitSet exclusive = new BitSet();
+        stronger.proposer().exclusiveFrames(stronger, store).stream()
+                .flatMap(view::span)
+                .forEach(exclusive::set);
+        return exclusive.isEmpty()
+                ? weak
+                : weak.stream()
+                        .filter(track -> 2
+                                        * track.masks().stream()
+                                                .filter(mask -> exclusive.get(mask.frame()))
+                                                .count()
+                                < track.masks().size())
+                        .toList();
     }
 
     /** @param unnamed whether a track has no class */

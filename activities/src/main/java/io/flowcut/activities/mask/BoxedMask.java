@@ -1,5 +1,7 @@
 package io.flowcut.activities.mask;
 
+import java.util.function.IntPredicate;
+
 /**
  * A mask that is stored inside a box, so that work on a small object does not grow with the frame.
  *
@@ -14,6 +16,17 @@ public record BoxedMask(Box box, BinaryMask inside) {
         mask.forEachPixel(pixel -> inside.pixels()[
                 (pixel / mask.width() - box.top()) * box.width() + pixel % mask.width() - box.left()] = 1);
         return new BoxedMask(box, inside);
+    }
+
+    /** The pixels of a box that pass a test, which is given their indices in a frame of this width. */
+    public static BoxedMask where(Box box, int width, IntPredicate inside) {
+        return new BoxedMask(
+                box,
+                BinaryMask.where(
+                        box.width(),
+                        box.height(),
+                        box.moved(-box.left(), -box.top()),
+                        i -> inside.test((box.top() + i / box.width()) * width + box.left() + i % box.width())));
     }
 
     /** Whether it has a pixel of the frame. */

@@ -51,14 +51,10 @@ record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
         }
         Map<Integer, FrameObject> masks = new TreeMap<>();
         boxes.forEach((instance, box) -> {
-            BinaryMask inside = BinaryMask.where(
-                    box.width(),
-                    box.height(),
-                    new Box(0, 0, box.width(), box.height()),
-                    i -> owner[(box.top() + i / box.width()) * width + box.left() + i % box.width()] == instance);
-            if (inside.area() > 0) {
+            BoxedMask mask = BoxedMask.where(box, width, pixel -> owner[pixel] == instance);
+            if (mask.inside().area() > 0) {
                 double score = Math.min(HIGHEST_SCORE, scores.values()[instance]);
-                masks.put(instance, new FrameObject(new BoxedMask(box, inside).inFrame(width, height), score));
+                masks.put(instance, new FrameObject(mask.inFrame(width, height), score));
             }
         });
         return masks;
