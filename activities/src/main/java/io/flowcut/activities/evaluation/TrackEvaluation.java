@@ -27,6 +27,9 @@ public final class TrackEvaluation {
     /** IoU of all objects together with each track, summed over the frames. */
     private final double[] foreground = new double[LABELS];
 
+    /** Pixels that each object shares with each track, summed over the frames. 0 stands for neither. */
+    private final long[][] pixels = new long[LABELS][LABELS];
+
     private final BitSet objects = new BitSet();
     private final BitSet tracks = new BitSet();
     private double allTracks;
@@ -40,7 +43,9 @@ public final class TrackEvaluation {
      * @param bestTrackIou its mean IoU with them over the frames
      * @param firstTrackIou the same of track 1, which FlowCut ranks first
      * @param allTracksIou the same of all tracks together
+     * @param unionIou the IoU of all tracks with all objects, over the pixels of all frames
      * @param objects by label
+     * @param tracks by label
      */
     public record Result(
             int frames,
@@ -48,7 +53,9 @@ public final class TrackEvaluation {
             double bestTrackIou,
             double firstTrackIou,
             double allTracksIou,
-            List<ObjectScore> objects) {
+            double unionIou,
+            List<ObjectScore> objects,
+            List<TrackScore> tracks) {
         /** Mean J over the objects; 1 when the truth holds none. */
         public double meanJ() {
             double sum = 0;
@@ -68,6 +75,14 @@ public final class TrackEvaluation {
      * @param meanJ its mean IoU with that track over the frames
      */
     public record ObjectScore(int object, OptionalInt track, double meanJ) {}
+
+    /**
+     * How well a track fits any object.
+     *
+     * @param iou its best IoU with one, over the pixels of all frames
+     * @param stray whether less than a fifth of its pixels lie on objects
+     */
+    public record TrackScore(int track, double iou, boolean stray) {}
 
     /**
      * Evaluates folders of palette PNGs whose files are named by frame. Frames without truth do not count. Truth of another
@@ -142,6 +157,7 @@ public final class TrackEvaluation {
             int track = found.labels()[i] & 0xff;
             if (object != LabelMap.VOID) {
                 objectAreas[object]++;
+                pixels[object][track == LabelMap.VOID ? 0 : track]++;
                 if (track != 0 && track != LabelMap.VOID) {
                     shared[object][track]++;
                     trackAreas[track]++;
@@ -181,7 +197,34 @@ public final class TrackEvaluation {
                 foreground[best] / frames,
                 foreground[1] / frames,
                 allTracks / frames,
-                objectScores());
+                unionIou(),
+                objectScores(),
+                tracks.stream().mapToObj(this::trackScore).toList());
+    }
+
+    private long objectArea(int object) {
+        return Arrays.stream(pixels[object]).sum();
+    }
+
+    private long trackArea(int track) {
+        return Arrays.stream(pixels).mapToLong(ofObject -> ofObject[track]).sum();
+    }
+
+    private double unionIou() {
+        long found = tracks.stream().mapToLong(this::trackArea).sum();
+        return iou(
+                found - (objectArea(0) - pixels[0][0]),
+                objects.stream().mapToLong(this::objectArea).sum(),
+                found);
+    }
+
+    private TrackScore trackScore(int track) {
+        long area = trackArea(track);
+        double best = objects.stream()
+                .mapToDouble(object -> iou(pixels[object][track], objectArea(object), area))
+                .max()
+                .orElse(0);
+        return new TrackScore(track, best, 5 * (area - pixels[0][track]) < area);
     }
 
     private List<ObjectScore> objectScores() {

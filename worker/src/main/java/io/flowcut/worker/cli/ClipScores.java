@@ -2,8 +2,11 @@ package io.flowcut.worker.cli;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.dataset.benchmark.DatasetOpener;
 import io.flowcut.activities.dataset.benchmark.TrueClips.TrueClip;
+import io.flowcut.activities.evaluation.TrackAp;
 import io.flowcut.activities.evaluation.TrackEvaluation;
+import io.flowcut.activities.storage.OutputNames;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** What {@code flowcut evaluate tracks} says of many clips. */
 final class ClipScores {
@@ -19,6 +26,9 @@ final class ClipScores {
 
     private final int clips;
     private final Map<String, TrackEvaluation.Result> results = new TreeMap<>();
+
+    /** Empty where no annotations.json beside the masks gives the scores of the tracks. */
+    private final OptionalDouble ap;
 
     /**
      * Scores those clips of the truth that have a folder among the found ones.
@@ -35,6 +45,35 @@ final class ClipScores {
         if (results.isEmpty()) {
             throw badInput(found.toString(), "no folder is named like a clip of the ground truth");
         }
+        Path masks = found.toAbsolutePath().normalize();
+        Path labels = masks.resolveSibling(OutputNames.ANNOTATIONS);
+        ap = masks.endsWith(OutputNames.MASKS) && Files.isRegularFile(labels)
+                ? OptionalDouble.of(TrackAp.of(results, new DatasetOpener(Optional.empty()).open(labels)))
+                : OptionalDouble.empty();
+    }
+
+    private long tracks(Predicate<TrackEvaluation.TrackScore> counted) {
+        return results.values().stream()
+                .flatMap(result -> result.tracks().stream())
+                .filter(counted)
+                .count();
+    }
+
+    /** The metrics that the table has no column for. */
+    private Map<String, Number> ofTracks() {
+        Map<String, Number> metrics = new LinkedHashMap<>();
+        metrics.put("tracks", tracks(track -> true));
+        metrics.put("rightTracks", tracks(track -> track.iou() > 0.5));
+        metrics.put("strayTracks", tracks(TrackEvaluation.TrackScore::stray));
+        metrics.put(
+                "unionIou",
+                results.values().stream()
+                        .mapToDouble(TrackEvaluation.Result::unionIou)
+                        .average()
+                        .orElseThrow());
+        meanJ(2).ifPresent(value -> metrics.put("multiObjectJ", value));
+        ap.ifPresent(value -> metrics.put("trackAp", value));
+        return metrics;
     }
 
     private int objects() {
@@ -53,11 +92,15 @@ final class ClipScores {
 
     /** Mean over all objects of all clips; 1 where there are none. */
     private double meanJ() {
+        return meanJ(1).orElse(1);
+    }
+
+    private OptionalDouble meanJ(int fewestObjects) {
         return results.values().stream()
+                .filter(result -> result.objects().size() >= fewestObjects)
                 .flatMap(result -> result.objects().stream())
                 .mapToDouble(TrackEvaluation.ObjectScore::meanJ)
-                .average()
-                .orElse(1);
+                .average();
     }
 
     void print(PrintWriter out) {
@@ -77,6 +120,10 @@ final class ClipScores {
                 .mapToInt(TrackEvaluation.Result::frames)
                 .sum();
         out.printf(row, ALL, frames, objects(), figure(firstTrack()), figure(meanJ()));
+        out.println(ofTracks().entrySet().stream()
+                .map(one ->
+                        one.getKey() + " " + (one.getValue() instanceof Double value ? figure(value) : one.getValue()))
+                .collect(Collectors.joining(", ")));
         out.printf("%d of %d clips scored%n", results.size(), clips);
     }
 
@@ -86,7 +133,9 @@ final class ClipScores {
 
     /** The means over all clips. */
     Map<String, Double> metrics() {
-        return Map.of("firstTrackIou", firstTrack(), "meanJ", meanJ());
+        Map<String, Double> metrics = new TreeMap<>(Map.of("firstTrackIou", firstTrack(), "meanJ", meanJ()));
+        ofTracks().forEach((name, value) -> metrics.put(name, value.doubleValue()));
+        return metrics;
     }
 
     Map<String, Object> json() {
@@ -96,6 +145,7 @@ final class ClipScores {
         json.put("objects", objects());
         json.put("firstTrackIou", firstTrack());
         json.put("meanJ", meanJ());
+        json.putAll(ofTracks());
         Map<String, Object> each = new LinkedHashMap<>();
         results.forEach((name, result) -> each.put(
                 name,

@@ -59,7 +59,8 @@ final class EvaluateCommand extends BaseCommand {
                 "",
                 "For several videos, prints for each the mean IoU between the top-ranked track and"
                         + " the union of the ground-truth objects, and the mean J of these objects. The means"
-                        + " over all videos and all objects follow. Pixels marked in a folder Ignore beside"
+                        + " over all videos and all objects follow, with the right and the stray tracks,"
+                        + " the IoU of the unions, and the track AP. Pixels marked in a folder Ignore beside"
                         + " Annotations do not count."
             },
             footer = {

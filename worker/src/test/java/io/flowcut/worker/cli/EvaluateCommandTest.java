@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.dataset.benchmark.TrueClips;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EvaluateCommandTest extends CommandTest {
@@ -87,5 +90,34 @@ class EvaluateCommandTest extends CommandTest {
         write("pred/b.png", 1, 1);
         assertThat(evaluate()).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("b.png").contains("1x1");
+    }
+
+    @Test
+    void tracksAreCountedAndRankedByTheScoresBesideTheirMasks() throws IOException {
+        write("gt/a/00000.png", 6, 1, 1, 1, 2, 0, 0);
+        write("out/masks/a/00000.png", 6, 1, 1, 0, 0, 2, 0);
+        Files.writeString(folder.resolve("out/annotations.json"), """
+        {"videos": [{"id": 1, "width": 6, "height": 1, "length": 1, "file_names": ["a/00000.jpg"]}],
+         "categories": [{"id": 1, "name": "object"}],
+         "annotations": [
+          {"id": 1, "track_id": 1, "video_id": 1, "category_id": 1, "score": 0.5, "segmentations": [{"size": [1, 6], "counts": [0, 2, 4]}]},
+          {"id": 2, "track_id": 2, "video_id": 1, "category_id": 1, "score": 0.9, "segmentations": [{"size": [1, 6], "counts": [4, 1, 1]}]}]}
+        """);
+        Map<String, Double> metrics =
+                new ClipScores(TrueClips.in(folder.resolve("gt")), folder.resolve("out/masks")).metrics();
+        assertThat(metrics)
+                .containsAllEntriesOf(Map.of(
+                        "tracks",
+                        2.0,
+                        "rightTracks",
+                        1.0,
+                        "strayTracks",
+                        1.0,
+                        "unionIou",
+                        0.4,
+                        "multiObjectJ",
+                        1 / 3.0));
+        // One of two objects, at the second rank, with an IoU of 2/3 that passes four of ten thresholds.
+        assertThat(metrics.get("trackAp")).isEqualTo(0.5 * 0.5 * 0.4, within(1e-12));
     }
 }
