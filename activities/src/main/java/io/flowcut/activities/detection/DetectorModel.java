@@ -27,6 +27,9 @@ import java.util.function.Supplier;
  * @param open loads it; the caller closes it
  */
 public record DetectorModel(DetectorCard card, String identity, List<ModelUse> uses, Supplier<Detector> open) {
+    /** The minimum score of a trained model that predicts boxes. */
+    private static final double CONFIDENT = 0.5;
+
     /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when there is no such model */
     public static DetectorModel find(String name, ModelRuntime runtime, TrainedModels trained) {
         if (trained.has(name)) {
@@ -52,9 +55,10 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
                             + " needs neighbouring frames, so it is no detector; run it with flowcut predict");
         }
         // Its graph resizes the images, so the side in the card is not used.
-        DetectorCard card = new DetectorCard(summary.classes(), true, PredictionConfig.DEFAULT.minScore(), 256);
+        DetectorCard card = new DetectorCard(
+                summary.classes(), true, summary.finalMasks() ? CONFIDENT : PredictionConfig.DEFAULT.minScore(), 256);
         return new DetectorModel(
-                card, summary.digest() + " at full size", List.of(), () -> new Trained(trained.open(name)));
+                card, summary.digest() + " at full size, version 2", List.of(), () -> new Trained(trained.open(name)));
     }
 
     private record Cached(Model<Detector> model) implements Detector {

@@ -55,8 +55,7 @@ record ModelProposer(Plan plan, InstanceModel.Summary summary, TrainedModels tra
     public StepKey key(ChunkKeys keys, FrameRange chunk) {
         StepKey key = PredictStep.key(keys.video(), chunk, config(), summary.digest());
         return inKeyFrames()
-                ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "roots of scores")
-                        .hex())
+                ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "").hex())
                 : key;
     }
 
@@ -91,12 +90,7 @@ record ModelProposer(Plan plan, InstanceModel.Summary summary, TrainedModels tra
     private record KeyFrameModel(InstanceModel model, double minScore) implements Detector {
         @Override
         public List<FrameObject> detect(RgbImage image) {
-            // A model's score is the product of objectness and quality. Tracking expects the scale of either (as in
-            // FCOS, Tian et al. 2019).
-            return model.detect(image, minScore * minScore).stream()
-                    .map(found ->
-                            new FrameObject(found.mask(), Math.sqrt(found.score())).with(null, found.category(), null))
-                    .toList();
+            return model.detect(image, minScore);
         }
 
         /** The runtime unloads it. */

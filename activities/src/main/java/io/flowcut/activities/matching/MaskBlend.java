@@ -8,6 +8,7 @@ import io.flowcut.activities.mask.BoxedMask;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.motion.BilinearSampler;
 import io.flowcut.activities.motion.FlowField;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,9 @@ final class MaskBlend {
 
     /** Share of the box by which the flow may carry a part beyond it. */
     private static final double MARGIN = 0.15;
+
+    /** The distance is taken to change by at most this much from pixel to pixel, so that far from the border most pixels need not be read. */
+    private static final double STEEPEST = 3;
 
     private final Shape from;
     private final Shape to;
@@ -55,7 +59,7 @@ final class MaskBlend {
         Box reach = warps ? box.grown(MARGIN) : box;
         BinaryMask inside = BinaryMask.empty(reach.width(), reach.height());
         for (int y = reach.top(), i = 0; y < reach.bottom(); y++) {
-            for (int x = reach.left(); x < reach.right(); x++, i++) {
+            for (int x = reach.left(); x < reach.right(); ) {
                 float across = (x - box.left() + 0.5f) / box.width();
                 float down = (y - box.top() + 0.5f) / box.height();
                 double distance = (1 - share) * from.inBox(across, down) + share * to.inBox(across, down);
@@ -65,7 +69,10 @@ final class MaskBlend {
                                     + share * forward.get().read(to, x, y)
                                     - distance);
                 }
-                inside.pixels()[i] = (byte) (distance > 0 ? 1 : 0);
+                int run = Math.min(reach.right() - x, 1 + (int) (Math.abs(distance) / STEEPEST));
+                Arrays.fill(inside.pixels(), i, i + run, (byte) (distance > 0 ? 1 : 0));
+                x += run;
+                i += run;
             }
         }
         return new BoxedMask(reach, inside).inFrame(width, height);

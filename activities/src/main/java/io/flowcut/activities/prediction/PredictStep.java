@@ -23,7 +23,7 @@ public record PredictStep<I>(InstanceModel model, Predictor<I> predictor, FrameS
         implements FrameStep<I> {
 
     /** To be raised whenever the same model and frames give other objects. */
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
 
     public static PredictStep<?> of(InstanceModel model, VideoInfo video, PredictionConfig config, FrameSource source) {
         return new PredictStep<>(

@@ -39,6 +39,15 @@ record FrameModel(Summary summary, int height, int width, Network<Graph> network
                 frames.size() + " frames",
                 graph -> graph.run(pixels.array(), frames.size(), first.height(), first.width(), 3));
         Tensor masks = outputs.get(1);
+
+        if (summary.finalMasks()) {
+            // The graph multiplies objectness by a box's IoU. Thresholds expect the scale of either (as in FCOS, Tian
+            // et al. 2019).
+            float[] scores = outputs.get(0).values();
+            for (int i = 0; i < scores.length; i++) {
+                scores[i] = (float) Math.sqrt(scores[i]);
+            }
+        }
         MaskLogits logits = new MaskLogits(outputs.get(0), masks.values(), masks.length(2), masks.length(3));
         float[] classes = outputs.get(2).values();
         return IntStream.range(0, frames.size())

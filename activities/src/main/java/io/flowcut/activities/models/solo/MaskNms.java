@@ -11,9 +11,9 @@ import java.util.Map;
  */
 final class MaskNms {
     /** IoU of boxes from which the better one suppresses the other, and from which they vote together. */
-    private static final double OVERLAPPING_BOXES = 0.35;
+    private static final double OVERLAPPING_BOXES = 0.55;
 
-    private static final double SAME_BOX = 0.4;
+    private static final double SAME_BOX = 0.6;
 
     /** Patches whose masks have this IoU show the same object. */
     private static final double SAME = 0.6;

@@ -19,6 +19,9 @@ public final class SoloGraph {
 
     private static final String BATCH = "batch";
 
+    /** Added to the logits of a mask, times the square of what its score lacks. Poor pseudo-labels lose feet and heads, and so do the masks learned from them. */
+    private static final double MASK_BIAS = 4;
+
     private final NetworkConfig config;
     private final OnnxGraph graph = new OnnxGraph("flowcut");
     private final Value images;
@@ -55,8 +58,12 @@ public final class SoloGraph {
         MaskNms.Instances found =
                 MaskNms.export(head.export(images.named("head_images"), tokens.named("head_tokens")), count);
         graph.output(SCORES, found.scores(), BATCH, count);
-        graph.output(
-                MASKS, found.masks().named("head_masks").reshape(0, count, height, width), BATCH, count, height, width);
+        Value masks = found.masks().named("head_masks");
+        if (config.predictsBoxes()) {
+            Value doubt = graph.constant(1).sub(found.scores().reshape(0, count, 1));
+            masks = masks.add(doubt.mul(doubt).mul(graph.constant(MASK_BIAS)));
+        }
+        graph.output(MASKS, masks.reshape(0, count, height, width), BATCH, count, height, width);
         graph.output(CLASSES, found.classes(), BATCH, count, classes.size());
         graph.metadata(CLASSES, Json.COMPACT.valueToTree(classes).toString());
         return graph;

@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
  * objects learn their class, box and quality, and a random few of these learn their object's mask. Corrected objects weigh more than pseudo-labels.
  *
  * <p>Pseudo-labels miss objects. So a confident patch that no label touches is not penalised (DropLoss of Wang et al., Cut and Learn for
- * Unsupervised Object Detection and Instance Segmentation, CVPR 2023), unless its frame is complete.
+ * Unsupervised Object Detection and Instance Segmentation, CVPR 2023), nor is one that {@linkplain ObjectLikeness looks like}
+ * the labelled objects. A complete frame keeps the full penalty.
  */
 final class SoloLoss {
     private static final double OBJECTNESS_WEIGHT = 10;
@@ -35,6 +36,9 @@ final class SoloLoss {
 
     /** The logit of objectness from which a patch is confident: a probability of 0.7. */
     private static final double CONFIDENT = 0.85;
+
+    /** The {@link ObjectLikeness} from which a patch may be on an object. */
+    private static final double ALIKE = 0.5;
 
     /** A patch is on an object if the object covers this share of what it covers of its best patch. Thin objects fill none. */
     private static final double ON_OBJECT = 0.5;
@@ -50,8 +54,10 @@ final class SoloLoss {
     /** Far from its box, a mask's gradients would be subnormal numbers, with which a CPU computes many times as slowly. */
     private static final float LOWEST_LOGIT = -15;
 
-    /** Masks that are compared in each image. Its objects take turns. */
-    private static final int MASKS = 8;
+    /** Masks that are compared in each image. Its objects take turns, except for the last few, which go by area: pasted crowds would leave a large object almost none. */
+    private static final int MASKS = 10;
+
+    private static final int BY_AREA = 4;
 
     private static final int CELLS = SoloHead.PATCH / SoloHead.STRIDE;
 
@@ -130,7 +136,7 @@ final class SoloLoss {
             loss.assignPatches(image, targets, extents);
             loss.assignMasks(image, targets, extents, random);
             if (trusted && !samples.get(image).complete()) {
-                loss.drop(image, extents, predicted);
+                loss.drop(image, extents, predicted, samples.get(image).tokens());
             }
         }
         return loss.compare(output);
@@ -192,8 +198,11 @@ final class SoloLoss {
 
     private void assignMasks(int image, List<Target> targets, List<Extent> extents, SplittableRandom random) {
         int first = random.nextInt(Math.max(1, targets.size()));
+        int[] owners = IntStream.range(0, targets.size())
+                .flatMap(k -> IntStream.of(extents.get(k).on()).map(patch -> k))
+                .toArray();
         for (int i = 0; i < MASKS && !targets.isEmpty(); i++) {
-            int k = (first + i) % targets.size();
+            int k = i < MASKS - BY_AREA ? (first + i) % targets.size() : owners[random.nextInt(owners.length)];
             int row = image * MASKS + i;
             int[] on = extents.get(k).on();
             chosen[row] = on[random.nextInt(on.length)];
@@ -209,9 +218,11 @@ final class SoloLoss {
         }
     }
 
-    private void drop(int image, List<Extent> extents, float[] predicted) {
+    private void drop(int image, List<Extent> extents, float[] predicted, float[] tokens) {
+        double[] likeness =
+                ObjectLikeness.of(tokens, Arrays.copyOfRange(objectness, image * patches, (image + 1) * patches));
         IntStream.range(0, patches)
-                .filter(patch -> predicted[image * patches + patch] > CONFIDENT)
+                .filter(patch -> predicted[image * patches + patch] > CONFIDENT || likeness[patch] > ALIKE)
                 .filter(patch -> extents.stream().allMatch(extent -> extent.covered()[patch] == 0))
                 .forEach(patch -> patchWeights[image * patches + patch] = 0);
     }
