@@ -78,12 +78,12 @@ class AssemblyTest {
                 .segment("v", 0, 5, 0.9, square(0), square(1))
                 .segment("v", 1, 2, 0.2, square(1), square(2))
                 .segment("v", 2, 3, 0.9, square(2, 2), square(2, 2))
-                .segment("v", 3, 4, 0.9, square(3), square(6))
+                .segment("v", 3, 4, 0.9, square(3), square(6, 5))
                 .segment("v", 4, 5, 0.9, square(0), square(1))
                 .segment("v", 5, 9, 0.35, square(9), square(9))
                 .write();
         SegmentSelection selection = select(labels, new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0));
-        // 8x8 squares 3 apart share 5 of 11 columns; the last segment stands right on every bound but that of the IoU.
+        // The 5x5 square has an IoU of 25/64; the last segment stands right on every bound but that of the IoU.
         assertThat(selection.dropped()).isEqualTo(new Dropped(1, 1, 1, 1, 3, 1, 0));
         assertThat(selection.warnings()).isEmpty();
     }

@@ -12,13 +12,21 @@ import org.junit.jupiter.api.Test;
 
 class SegmentFilterTest {
     @Test
-    void anObjectThatMovedFarIsKeptOnlyWhereBothFramesAreComplete() {
+    void anObjectThatChangedItsShapeIsKeptOnlyWhereBothFramesAreComplete() {
         List<Rle> masks =
-                List.of(Rle.full(8, 8).placed(0, 0, 32, 8), Rle.full(8, 8).placed(6, 0, 32, 8));
+                List.of(Rle.full(8, 8).placed(0, 0, 32, 8), Rle.full(3, 8).placed(6, 0, 32, 8));
         List<Segment.SegmentObject> objects = List.of(new Segment.SegmentObject(1, masks));
         SegmentFilter filter = new SegmentFilter(AssemblyConfig.DEFAULT);
         filter.nextVideo(LabelledFrames.all(4), 1, List.of(new FrameRange(0, 2)));
         assertThat(filter.process(new Segment(List.of(1, 2), objects))).isEmpty();
         assertThat(filter.process(new Segment(List.of(0, 1), objects))).isPresent();
+    }
+
+    @Test
+    void aTinyObjectThatMovedByMoreThanItsSizeIsKept() {
+        List<Rle> masks =
+                List.of(Rle.full(6, 4).placed(0, 0, 854, 480), Rle.full(6, 4).placed(9, 0, 854, 480));
+        Segment segment = new Segment(List.of(0, 1), List.of(new Segment.SegmentObject(0.8, masks)));
+        assertThat(new SegmentFilter(AssemblyConfig.DEFAULT).process(segment)).contains(segment);
     }
 }
