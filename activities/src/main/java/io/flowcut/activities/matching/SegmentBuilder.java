@@ -3,6 +3,7 @@ package io.flowcut.activities.matching;
 import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.FrameObjects;
 import io.flowcut.activities.mask.Identity;
+import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayDeque;
@@ -22,6 +23,9 @@ public final class SegmentBuilder {
     private final int maxGap;
     private final Consumer<Segment> sink;
     private final MaskMatcher matcher;
+
+    /** Whether the masks are those of finished tracks. Others are matched as in the paper, on which workers of all releases agree. */
+    private final boolean tracked;
     /** The last frames, the latest first. */
     private final Deque<FrameObjects> window = new ArrayDeque<>();
 
@@ -29,6 +33,11 @@ public final class SegmentBuilder {
      * @param sink receives the segments, ordered by their last frame
      */
     public SegmentBuilder(MatchingConfig config, Consumer<Segment> sink) {
+        this(config, sink, false);
+    }
+
+    private SegmentBuilder(MatchingConfig config, Consumer<Segment> sink, boolean tracked) {
+        this.tracked = tracked;
         this.maxGap = config.maxGap();
         this.sink = sink;
         matcher = new MaskMatcher(config.minIou());
@@ -42,7 +51,7 @@ public final class SegmentBuilder {
      */
     public static int build(
             VideoTracks video, View view, List<Integer> shots, MatchingConfig config, Consumer<Segment> sink) {
-        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(segment.renumbered(view)));
+        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(segment.renumbered(view)), true);
         MasksByFrame<Track> masks = new MasksByFrame<>(video.tracks(), Track::masks);
         Set<Integer> cuts = new HashSet<>(shots);
         for (int distinct = 0; distinct < view.frames(); distinct++) {
@@ -93,7 +102,7 @@ public final class SegmentBuilder {
     }
 
     private List<Segment.SegmentObject> objects(List<FrameObject> earlier, List<FrameObject> later) {
-        int[] partners = matcher.matchObjects(earlier, later);
+        int[] partners = tracked ? matcher.matchObjects(earlier, later) : matcher.match(masks(earlier), masks(later));
         List<Segment.SegmentObject> objects = new ArrayList<>();
         for (int i = 0; i < partners.length; i++) {
             if (partners[i] != MaskMatcher.NONE) {
@@ -104,5 +113,9 @@ public final class SegmentBuilder {
             }
         }
         return objects;
+    }
+
+    private static List<Rle> masks(List<FrameObject> objects) {
+        return objects.stream().map(FrameObject::mask).toList();
     }
 }

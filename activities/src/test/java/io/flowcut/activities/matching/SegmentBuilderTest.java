@@ -3,10 +3,7 @@ package io.flowcut.activities.matching;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.FrameObjects;
-import io.flowcut.activities.mask.Identity;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,17 +64,5 @@ class SegmentBuilderTest {
         for (int t = 0; t < frames; t++) {
             builder.add(Scene.frame(t, Scene.box(step * t, 20)));
         }
-    }
-
-    @Test
-    void aFastObjectIsPairedWhereItsIdentityIsKnownAndItKeepsItsShape() {
-        SegmentBuilder builder = new SegmentBuilder(new MatchingConfig(1, 0.5, 40, 1, 0, 0), segments::add);
-        int[] heights = {10, 10, 3};
-        for (int t = 0; t < heights.length; t++) {
-            FrameObject object = new FrameObject(Rle.full(4, heights[t]).placed(20 * t, 0, 64, 16), 0.8)
-                    .with(new Identity(0, 1, true), null, null);
-            builder.add(new FrameObjects(t, 64, 16, List.of(object)));
-        }
-        assertThat(segments).extracting(Segment::frames).containsExactly(List.of(0, 1));
     }
 }
