@@ -1,0 +1,25 @@
+package io.flowcut.activities.matching;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.mask.FrameObject;
+import io.flowcut.activities.mask.Identity;
+import io.flowcut.activities.mask.Rle;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MaskMatcherTest {
+    private static List<FrameObject> ofTrack(int track, int left, int height) {
+        Rle mask = Rle.full(4, height).placed(left, 0, 64, 16);
+        return List.of(new FrameObject(mask, 0.8).with(new Identity(0, track, true), null, null));
+    }
+
+    @Test
+    void aFastObjectHasAPartnerInItsOwnTrackIfItKeepsItsShape() {
+        MaskMatcher gate = new MaskMatcher(0.5);
+        List<FrameObject> first = ofTrack(1, 0, 10);
+        assertThat(gate.matchObjects(first, ofTrack(1, 20, 10))).containsExactly(0);
+        assertThat(gate.matchObjects(first, ofTrack(2, 20, 10))).containsExactly(MaskMatcher.NONE);
+        assertThat(gate.matchObjects(first, ofTrack(1, 20, 3))).containsExactly(MaskMatcher.NONE);
+    }
+}
