@@ -47,7 +47,9 @@ final class ClipScores {
         }
         Path masks = found.toAbsolutePath().normalize();
         Path labels = masks.resolveSibling(OutputNames.ANNOTATIONS);
-        ap = masks.endsWith(OutputNames.MASKS) && Files.isRegularFile(labels)
+        // Another tool's annotations.json may have any format.
+        boolean own = Files.isRegularFile(masks.resolveSibling(OutputNames.SUMMARY));
+        ap = own && masks.endsWith(OutputNames.MASKS) && Files.isRegularFile(labels)
                 ? OptionalDouble.of(TrackAp.of(results, new DatasetOpener(Optional.empty()).open(labels)))
                 : OptionalDouble.empty();
     }
