@@ -1,142 +1,156 @@
 #!/usr/bin/env python3
-"""Labels the benchmark clips, trains models on the labels, and prints the metrics of docs/benchmarks.md.
+"""Measures the numbers of the documents, and makes their images.
 
-    tools/benchmarks.py DATA OUT [RUN...]
+    tools/benchmarks.py DATA OUT [PART...]
 
-DATA has the folders davis17, third, fixed, grey and street. Each has Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png;
-street also has gt/CLIP.txt in the MOTChallenge format. All metrics come from flowcut evaluate. Without RUN it makes all
-runs, which takes hours on two cores. A second call reuses what OUT has. FLOWCUT names another program than ./flowcut.
+DATA has the folders davis17, third, fixed, grey and street. Each has Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
+street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
+{"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. docs/benchmarks.md names the clips.
+
+It needs tools/requirements.txt, chromium and chromedriver. All parts together take hours on two cores. Each prints its
+numbers and keeps them in OUT/results; the images go to OUT/images. A second call reuses what OUT has, so take a new
+OUT after a change of the program. FLOWCUT names another program than ./flowcut.
 """
 
 import argparse
 import json
+import os
 import shutil
 import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any
 
-from measure import FLOWCUT, flowcut
+import overlays
+import screenshots
+from benchmark_runs import RUNS, SAM, Runs
+from measure import FLOWCUT, flowcut, result
 
-SAM = "facebook/sam2.1-hiera-tiny"
-DETR = "facebook/detr-resnet-50"
-TRAINING = ("--set", "training.steps=1000", "--set", "training.learningRate=0.001")
-
-
-class Run(NamedTuple):
-    clips: str
-    options: str = ""
-    downloads: tuple[str, ...] = ()
-    # The run on whose labels a model is trained, which then labels the clips.
-    teacher: str = ""
-    prompted: bool = False
-    videos: str = "*"
+ROOT = Path(__file__).resolve().parent.parent
+# The J above which an object is found.
+FOUND = 0.5
 
 
-RUNS = {
-    **{clips: Run(clips) for clips in ("davis17", "third", "fixed", "grey", "street")},
-    "street-coarse": Run("street", "--set instances.coarseOnly=true"),
-    "davis17-sam": Run("davis17", "--preset best", (SAM,)),
-    "third-sam": Run("third", "--preset best", (SAM,)),
-    "street-detector": Run("street", "--detector detr-resnet-50 --classes person", (SAM, DETR)),
-    "davis17-detector": Run("davis17", "--detector detr-resnet-50 --preset best", (SAM, DETR)),
-    "davis17-prompts": Run("davis17", downloads=(SAM,), prompted=True),
-    "street-prompts": Run("street", downloads=(SAM,), prompted=True, videos="MOT*"),
-    "street-model": Run("street", teacher="street"),
-    "street-detector-model": Run("street", teacher="street-detector", videos="MOT*"),
-    "davis17-model": Run("davis17", teacher="davis17"),
-    "davis17-model-all-frames": Run("davis17", "--set prediction.rate=1000", teacher="davis17"),
-    "third-unseen": Run("third", teacher="davis17"),
-    "fixed-unseen": Run("fixed", teacher="street"),
-}
+def line(title: str, metrics: dict[str, Any]) -> str:
+    numbers = (f"{key} {round(value, 3)}" for key, value in metrics.items() if isinstance(value, int | float))
+    return f"{title}: {', '.join(numbers)}"
 
 
-def write_prompts(clips: Path, videos: list[Path], folder: Path) -> Path:
-    """The true boxes of every tenth frame, or where there are none, the true masks of the first frame."""
-    folder.mkdir(parents=True, exist_ok=True)
-    for video in videos:
-        boxes = clips / "gt" / f"{video.stem}.txt"
-        if boxes.exists():
-            lines = boxes.read_text().splitlines(keepends=True)
-            (folder / boxes.name).write_text("".join(line for line in lines if int(line.split(",")[0]) % 10 == 1))
-        else:
-            first = min((clips / "Annotations" / video.stem).glob("*.png"))
-            (folder / video.stem).mkdir(exist_ok=True)
-            shutil.copyfile(first, folder / video.stem / first.name)
-    return folder
+def evaluate(kind: str, truth: Path, predicted: Path) -> str:
+    return line(kind, result("evaluate", *kind.split(), "--gt", truth, "--pred", predicted))
 
 
-def train(teacher: str, data: Path, out: Path) -> Path:
-    dataset, training = out / teacher / "dataset", out / teacher / "training"
-    if not (training / "training.json").exists():
-        labels = label(teacher, data, out)
-        flowcut("dataset", "assemble", labels, "--out", dataset, "--set", "assembly.valShare=0", "-q")
-        flowcut("train", "--data", dataset, "--out", training, *TRAINING, "-q")
-    return training / "model"
+def named_rightly(truth: Path, labels: Path) -> str:
+    names, right = overlays.class_names(labels), []
+    for clip, classes in json.loads((truth / "classes.json").read_text()).items():
+        scores = result("evaluate", "tracks", "--gt", truth / "Annotations" / clip, "--pred", labels / "masks" / clip)
+        for number, track in scores["trackOfObject"].items():
+            if scores["perObject"][number] > FOUND:
+                right.append(names[clip, track] == classes[int(number) - 1])
+    return f"named rightly: {sum(right)} of {len(right)} objects found"
 
 
-def label(name: str, data: Path, out: Path) -> Path:
-    run, folder = RUNS[name], out / name
-    labels = folder / "labels"
-    if (labels / "report.html").exists():
-        return labels
-    videos = sorted((data / run.clips / "Videos").glob(run.videos))
-    cache = ("--set", f"models.cache={out}/models")
-    for model in run.downloads:
-        if not (out / "models" / Path(model).name).exists():
-            flowcut("models", "add", model, *cache)
-    command = ["predict", "--model", str(train(run.teacher, data, out))] if run.teacher else ["label"]
-    if run.prompted:
-        command += ["--prompts", str(write_prompts(data / run.clips, videos, folder / "prompts"))]
-    resumed = labels.exists()
-    # With a scratch folder of its own, no run gains time from another one.
-    scratch = ("--set", f"storage.scratch={folder}/scratch")
-    cost = flowcut(*command, *videos, "--out", labels, *run.options.split(), *cache, *scratch, "-q")
-    shutil.rmtree(folder / "scratch")
-    if not resumed:
-        frames = json.loads((labels / "run.json").read_text())["counts"]["frames"]
-        costs = {"CPU-seconds a frame": cost.cpu_seconds / frames, "MiB": round(cost.mebibytes)}
-        (folder / "cost.json").write_text(json.dumps(costs))
-    return labels
-
-
-def show(title: str, metrics: str) -> None:
-    numbers = {key: value for key, value in json.loads(metrics).items() if isinstance(value, int | float)}
-    print(f"  {title}:", ", ".join(f"{key} {round(value, 3)}" for key, value in numbers.items()), flush=True)
-
-
-def evaluate(kind: str, truth: Path, predicted: Path) -> None:
-    command = [FLOWCUT, "evaluate", *kind.split(), "--gt", str(truth), "--pred", str(predicted), "--json"]
-    show(kind, subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout.splitlines()[-1])
-
-
-def report(name: str, data: Path, out: Path) -> None:
-    print(name, flush=True)
-    run, labels = RUNS[name], label(name, data, out)
-    truth = data / run.clips
+def metrics(name: str, runs: Runs) -> Iterator[str]:
+    run, labels = RUNS[name], runs.labels(name)
+    truth = runs.data / run.clips
     if run.clips == "street":
-        evaluate("mot", truth, labels)
-        evaluate("mot --masks", truth, labels)
+        yield evaluate("mot", truth, labels)
+        yield evaluate("mot --masks", truth, labels)
     else:
-        evaluate("tracks", truth, labels / "masks")
-    if run.clips == "davis17":
-        evaluate("davis --semi-supervised" if run.prompted else "davis", truth / "Annotations", labels / "masks")
-    if (cost := out / name / "cost.json").exists():
-        show("cost", cost.read_text())
+        yield evaluate("tracks", truth, labels / "masks")
+    if name in ("davis17", "davis17-sam", "davis17-detector", "davis17-prompts"):
+        yield evaluate("davis --semi-supervised" if run.given else "davis", truth / "Annotations", labels / "masks")
+    if name in ("davis17-text", "davis17-crops", "davis17-masks"):
+        yield named_rightly(truth, labels)
+    if (cost := runs.out / name / "cost.json").exists():
+        stored = sum(file.stat().st_size for file in (labels / ".flowcut/artifacts").rglob("*") if file.is_file())
+        frames = json.loads((labels / "run.json").read_text())["counts"]["frames"]
+        yield line("cost", json.loads(cost.read_text()) | {"stored KB a frame": round(stored / frames / 1000)})
+
+
+def paired_speed(runs: Runs) -> Iterator[str]:
+    commands: list[list[object]] = [["label"], ["predict", "--model", runs.model("davis17")]]
+    # The second pair runs in the other order, so that a drift of the machine's speed favours neither.
+    for command in commands + commands[::-1]:
+        with tempfile.TemporaryDirectory(dir=runs.out) as folder:
+            places = (f"--out={folder}/labels", f"--set=storage.scratch={folder}/scratch")
+            yield line(str(command[0]), flowcut(*command, runs.data / "davis17/Videos", *places, "-q")._asdict())
+
+
+def printed(*command: object) -> Iterator[str]:
+    words = list(map(str, command))
+    process = subprocess.run(words, cwd=ROOT, stdout=subprocess.PIPE, text=True)
+    if process.returncode != 0:
+        sys.exit(f"{process.stdout}failed: {' '.join(words)}")
+    yield from process.stdout.splitlines()
+
+
+def script(name: str, options: str, runs: Runs) -> Iterator[str]:
+    # These time whole jobs, so they cannot resume.
+    if (folder := runs.out / name).exists():
+        shutil.rmtree(folder)
+    return printed(sys.executable, f"tools/{name}.py", folder, *options.split())
+
+
+def sam_sizes(runs: Runs) -> Iterator[str]:
+    yield from printed("./mvnw", "-q", "-B", "-DskipTests", "package")
+    classes = "activities/target/test-classes:worker/target/lib/*"
+    sizes = ("tiny:448", "small:448", "base-plus:1024", "large:1024")
+    yield from printed(
+        "java", "-cp", classes, "io.flowcut.activities.instances.sam.SamSizes", runs.data / "davis", *sizes
+    )
+
+
+def review_speed(runs: Runs) -> Iterator[str]:
+    runs.download(SAM)
+    # The launcher must not build while the benchmark waits for it.
+    yield from printed("./flowcut", "--version")
+    only = ("-Dtest=ReviewBenchmark", "-Dsurefire.failIfNoSpecifiedTests=false")
+    yield from printed("./mvnw", "-q", "-B", "-pl", "worker", "-am", "test", *only, f"-Dflowcut.data={runs.data}")
+
+
+PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
+    **{name: partial(metrics, name) for name in RUNS},
+    "demo": lambda runs: printed(FLOWCUT, "demo", "--out", runs.out / "demo"),
+    "paired-speed": paired_speed,
+    "transformers": lambda runs: printed(sys.executable, "tools/transformers_speed.py", runs.data),
+    "long-video": partial(script, "long_video", "--frames 400 -- --set features.model=motion"),
+    "idle-footage": partial(script, "idle_footage", "--size 428x240"),
+    "sam-sizes": sam_sizes,
+    "review-speed": review_speed,
+    "overlays": overlays.draw,
+    "report-page": screenshots.report,
+    "review-page": screenshots.review,
+    "mlflow-pages": screenshots.mlflow,
+}
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("data", type=Path)
     parser.add_argument("out", type=Path)
-    parser.add_argument("runs", nargs="*", default=list(RUNS), help=", ".join(RUNS))
+    parser.add_argument("parts", nargs="*", default=list(PARTS), help=", ".join(PARTS))
     given = parser.parse_args()
-    for name in given.runs:
-        if name not in RUNS:
-            parser.error(f"{name}: no such run; --help lists them")
-        if not (videos := given.data / RUNS[name].clips / "Videos").is_dir():
+    for name in given.parts:
+        if name not in PARTS:
+            parser.error(f"{name}: no such part; --help lists them")
+        if name in RUNS and not (videos := given.data / RUNS[name].clips / "Videos").is_dir():
             parser.error(f"{videos}: no such folder")
-    for name in given.runs:
-        report(name, given.data.resolve(), given.out.resolve())
+    runs = Runs(given.data.resolve(), given.out.resolve())
+    os.environ["FLOWCUT_MODELS_CACHE"] = str(runs.out / "models")
+    # Benchmarks must not register models on the user's own server.
+    os.environ.pop("MLFLOW_TRACKING_URI", None)
+    for folder in ("results", "images"):
+        (runs.out / folder).mkdir(parents=True, exist_ok=True)
+    for name in given.parts:
+        print(name, flush=True)
+        kept = runs.out / "results" / f"{name}.txt"
+        if not kept.exists():
+            kept.write_text("".join(f"  {text}\n" for text in PARTS[name](runs)))
+        print(kept.read_text(), end="", flush=True)
 
 
 if __name__ == "__main__":

@@ -1,11 +1,12 @@
 """Runs FlowCut for the benchmarks, and says what the whole process cost. FLOWCUT names another program."""
 
+import json
 import os
 import pathlib
 import subprocess
 import sys
 import time
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 FLOWCUT = os.environ.get("FLOWCUT", str(pathlib.Path(__file__).resolve().parent.parent / "flowcut"))
 
@@ -28,3 +29,12 @@ def flowcut(*arguments: object, program: str = FLOWCUT) -> Cost:
     # Linux counts kibibytes, and macOS bytes.
     peak = used.ru_maxrss / (2**20 if sys.platform == "darwin" else 2**10)
     return Cost(time.monotonic() - start, used.ru_utime + used.ru_stime, peak)
+
+
+def result(*arguments: object) -> dict[str, Any]:
+    """What a command prints with --json."""
+    command = [FLOWCUT, *map(str, arguments), "--json"]
+    process = subprocess.run(command, stdout=subprocess.PIPE, text=True)
+    if process.returncode != 0:
+        sys.exit(f"failed: {' '.join(command)}")
+    return json.loads(process.stdout.splitlines()[-1])

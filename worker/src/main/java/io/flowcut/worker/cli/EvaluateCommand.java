@@ -131,6 +131,11 @@ final class EvaluateCommand extends BaseCommand {
                 result.put("allTracksIou", found.allTracksIou());
                 result.put("meanJ", found.meanJ());
                 result.put("perObject", perObject(found));
+                Map<String, Integer> assigned = new LinkedHashMap<>();
+                for (TrackEvaluation.ObjectScore score : found.objects()) {
+                    score.track().ifPresent(track -> assigned.put(String.valueOf(score.object()), track));
+                }
+                result.put("trackOfObject", assigned);
                 terminal().json(result);
             }
         }

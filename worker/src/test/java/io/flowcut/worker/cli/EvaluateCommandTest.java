@@ -37,6 +37,7 @@ class EvaluateCommandTest extends CommandTest {
         assertThat(result.get("frames").asInt()).isEqualTo(2);
         assertThat(result.at("/perObject/1").asDouble()).isEqualTo(0.75, within(1e-12));
         assertThat(result.at("/perObject/2").asDouble()).isEqualTo(0.5, within(1e-12));
+        assertThat(result.get("trackOfObject").toString()).isEqualTo("{\"1\":7,\"2\":9}");
         assertThat(result.get("meanJ").asDouble()).isEqualTo(0.625, within(1e-12));
         // Against both objects together: track 7 has 2/3 and 1/3, all tracks 2/4 and 2/3.
         assertThat(result.get("bestTrackIou").asDouble()).isEqualTo(0.5, within(1e-12));

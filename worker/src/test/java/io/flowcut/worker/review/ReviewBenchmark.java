@@ -14,7 +14,6 @@ import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -51,7 +50,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Prints the numbers of docs/review.md, for a server that the launcher starts. It needs the DAVIS clips of the shared data, and SAM. */
+/** Prints the speed of a review that the launcher serves, for tools/benchmarks.py. It needs SAM, and the clips in the property flowcut.data. */
 class ReviewBenchmark {
     private static final int VIDEOS = 100;
     private static final int TRACKS = 100;
@@ -64,7 +63,7 @@ class ReviewBenchmark {
     @TempDir
     Path folder;
 
-    private final Path davis = Golden.shared().resolve("data/davis17");
+    private final Path davis = Path.of(System.getProperty("flowcut.data"), "davis17");
     private Process server;
 
     private List<Path> clips() throws IOException {

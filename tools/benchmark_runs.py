@@ -1,0 +1,113 @@
+"""The labelling jobs and trainings behind the numbers and images of the documents."""
+
+import json
+import shutil
+from pathlib import Path
+from typing import NamedTuple
+
+from benchmark_inputs import write_examples, write_prompts
+from measure import flowcut
+
+SAM = "facebook/sam2.1-hiera-tiny"
+DETR = "facebook/detr-resnet-50"
+SIGLIP = "google/siglip2-base-patch16-224"
+DINOV2 = "facebook/dinov2-small"
+CLASSES = "swan,bicycle,person,car,cow,horse,rope,surfboard,dog,motorbike,pig,gun"
+CUTS = "--set features.model=dinov2-small"
+TRAININGS = {"training": "", "short-training": "--set training.steps=1000 --set training.learningRate=0.001"}
+
+
+class Run(NamedTuple):
+    clips: str
+    options: str = ""
+    downloads: tuple[str, ...] = ()
+    videos: str = "*"
+    # The run on whose labels a model is trained, which then labels the clips.
+    teacher: str = ""
+    # The key of its options in TRAININGS.
+    training: str = "training"
+    # The run whose artifacts this one starts with. It then has no cost of its own.
+    reuses: str = ""
+    # What is made from the ground truth: "prompts", "crops" or "masks".
+    given: str = ""
+
+
+RUNS = {
+    **{clips: Run(clips) for clips in ("davis17", "third", "fixed", "grey", "street")},
+    "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),
+    **{
+        f"davis17-score-{score}": Run("davis17", f"--set matching.minTrackScore={score}", reuses="davis17")
+        for score in (0, 0.5, 0.7)
+    },
+    "davis17-text": Run("davis17", f"--classes {CLASSES}", (SIGLIP,), reuses="davis17"),
+    "davis17-crops": Run("davis17", given="crops", reuses="davis17"),
+    "davis17-masks": Run("davis17", given="masks", reuses="davis17"),
+    "davis17-sam": Run("davis17", "--preset best", (SAM,)),
+    "third-sam": Run("third", "--preset best", (SAM,), reuses="third"),
+    "street-detector": Run("street", "--detector detr-resnet-50 --classes person", (SAM, DETR)),
+    "davis17-detector": Run("davis17", "--detector detr-resnet-50 --preset best", (SAM, DETR), reuses="davis17-sam"),
+    "davis17-prompts": Run("davis17", downloads=(SAM,), given="prompts"),
+    "street-prompts": Run("street", downloads=(SAM,), given="prompts", videos="MOT*"),
+    "cuts": Run("davis17", CUTS, (DINOV2,), videos="[jls]*"),
+    "cuts-appearance": Run("davis17", f"{CUTS} --set ncut.alpha=1", videos="[jls]*", reuses="cuts"),
+    "cuts-motion": Run("davis17", f"{CUTS} --set ncut.alpha=0", videos="[jls]*", reuses="cuts"),
+    "street-model": Run("street", teacher="street"),
+    "street-model-short": Run("street", teacher="street", training="short-training"),
+    "street-model-second": Run("street", teacher="street-model-short", training="short-training"),
+    "street-detector-model": Run("street", teacher="street-detector", training="short-training", videos="MOT*"),
+    "davis17-model": Run("davis17", teacher="davis17"),
+    "davis17-model-all-frames": Run("davis17", "--set prediction.rate=1000", teacher="davis17"),
+    "davis17-model-rate-4": Run("davis17", "--set prediction.rate=4", teacher="davis17"),
+    "third-unseen": Run("third", teacher="davis17"),
+    "fixed-unseen": Run("fixed", teacher="street"),
+}
+
+
+class Runs(NamedTuple):
+    """Makes each run when it is first needed, and keeps it in a folder of its name."""
+
+    data: Path
+    out: Path
+
+    def download(self, model: str) -> None:
+        if not (self.out / "models" / Path(model).name).exists():
+            flowcut("models", "add", model)
+
+    def model(self, teacher: str, kind: str = "training") -> Path:
+        dataset, training = self.out / teacher / "dataset", self.out / teacher / kind
+        if not (training / "training.json").exists():
+            flowcut("dataset", "assemble", self.labels(teacher), "--out", dataset, "--set", "assembly.valShare=0", "-q")
+            flowcut("train", "--data", dataset, "--out", training, *TRAININGS[kind].split(), "-q")
+        return training / "model"
+
+    def labels(self, name: str) -> Path:
+        run, folder = RUNS[name], self.out / name
+        labels, clips = folder / "labels", self.data / run.clips
+        if (labels / "report.html").exists():
+            return labels
+        for model in run.downloads:
+            self.download(model)
+        videos = sorted((clips / "Videos").glob(run.videos))
+        command: list[object] = ["label"]
+        if run.teacher:
+            command = ["predict", "--model", self.model(run.teacher, run.training)]
+        if run.given == "prompts":
+            command += ["--prompts", write_prompts(clips, videos, folder / "prompts")]
+        elif run.given:
+            command += ["--examples", write_examples(clips, folder / "examples", run.given == "masks")]
+        if run.reuses:
+            store = ".flowcut/artifacts"
+            shutil.copytree(self.labels(run.reuses) / store, labels / store, dirs_exist_ok=True)
+        from_nothing = not labels.exists()
+        # With a scratch folder of its own, no run gains time from another one.
+        scratch = folder / "scratch"
+        scratch.mkdir(parents=True, exist_ok=True)
+        cost = flowcut(
+            *command, *videos, "--out", labels, *run.options.split(), f"--set=storage.scratch={scratch}", "-q"
+        )
+        shutil.rmtree(scratch)
+        if from_nothing:
+            frames = json.loads((labels / "run.json").read_text())["counts"]["frames"]
+            costs = {"CPU-seconds a frame": cost.cpu_seconds / frames, "MiB": round(cost.mebibytes)}
+            (folder / "cost.json").write_text(json.dumps(costs))
+        return labels
