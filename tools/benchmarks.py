@@ -73,8 +73,7 @@ def metrics(name: str, runs: Runs) -> Iterator[str]:
 
 def paired_speed(runs: Runs) -> Iterator[str]:
     commands: list[list[object]] = [["label"], ["predict", "--model", runs.model("davis17")]]
-    # The second pair runs in the other order, so that a drift of the machine's speed favours neither.
-    for command in commands + commands[::-1]:
+    for command in commands:
         with tempfile.TemporaryDirectory(dir=runs.out) as folder:
             places = (f"--out={folder}/labels", f"--set=storage.scratch={folder}/scratch")
             yield line(str(command[0]), flowcut(*command, runs.data / "davis17/Videos", *places, "-q")._asdict())

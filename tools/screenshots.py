@@ -21,7 +21,8 @@ from selenium.webdriver.support.wait import WebDriverWait
 from benchmark_runs import Runs
 from measure import FLOWCUT, flowcut
 
-PATIENCE_SECONDS = 300
+# Selenium itself gives up on an answer after two minutes.
+PATIENCE_SECONDS = 100
 IMAGES_LOADED = """return [...document.images]
     .filter(image => image.offsetParent && image.getBoundingClientRect().top < innerHeight)
     .every(image => image.complete)"""
@@ -99,6 +100,9 @@ def mlflow(runs: Runs) -> Iterator[str]:
     os.environ.update(MLFLOW_DISABLE_TELEMETRY="true", MLFLOW_SERVER_ENABLE_JOB_EXECUTION="false")
 
     def push(output: Path) -> None:
+        # Receipts of an earlier call are those of another server.
+        for receipt in output.glob(".flowcut/tracking/*.sent"):
+            receipt.unlink()
         environment = os.environ | {"MLFLOW_TRACKING_URI": address}
         subprocess.run([FLOWCUT, "tracking", "push", output], env=environment, stdout=subprocess.DEVNULL, check=True)
 
@@ -110,7 +114,7 @@ def mlflow(runs: Runs) -> Iterator[str]:
             "--uvicorn-opts=--no-access-log",
         )
         with server(sys.executable, "-m", "mlflow", "server", f"--port={port}", *options), browser(1500, 760) as page:
-            WebDriverWait(page, PATIENCE_SECONDS).until(lambda _: listens(port))
+            WebDriverWait(page, 3 * PATIENCE_SECONDS).until(lambda _: listens(port))
             for labels in outputs:
                 push(labels)
             page.get(f"{address}/#/experiments/1/runs")
