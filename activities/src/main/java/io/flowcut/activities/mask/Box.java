@@ -56,8 +56,11 @@ public record Box(int left, int top, int width, int height) {
 
     /** The box with a margin on each side, which is a share of its size and at least a pixel. */
     public Box grown(double share) {
-        int x = (int) Math.ceil(share * width);
-        int y = (int) Math.ceil(share * height);
+        return grown((int) Math.ceil(share * width), (int) Math.ceil(share * height));
+    }
+
+    /** The box with so many more pixels on each side. */
+    public Box grown(int x, int y) {
         return new Box(left - x, top - y, width + 2 * x, height + 2 * y);
     }
 

@@ -55,7 +55,9 @@ final class MaskBlend {
                 Math.round(offset[1]));
         Optional<Warp> back = flow.backward().map(Warp::new);
         Optional<Warp> forward = flow.forward().map(Warp::new);
-        boolean warps = back.isPresent() && forward.isPresent();
+        boolean warps = back.isPresent()
+                && forward.isPresent()
+                && !(RigidMask.isTiny(from.mask, width, height) && RigidMask.isTiny(to.mask, width, height));
         Box reach = warps ? box.grown(MARGIN) : box;
         BinaryMask inside = BinaryMask.empty(reach.width(), reach.height());
         for (int y = reach.top(), i = 0; y < reach.bottom(); y++) {

@@ -24,6 +24,9 @@ final class RigidMask implements Footprint {
     /** Share of a box that is added on each side when boxes are compared (Yang et al. 2023, buffered IoU). */
     private static final double MARGIN = 0.3;
 
+    /** The flow does not see an object whose sides are shorter than this share of the frame's longer side. */
+    private static final double TINY = 0.02;
+
     /** Places in a box at which the flow is read. */
     private static final double SAMPLES = 256;
 
@@ -95,8 +98,20 @@ final class RigidMask implements Footprint {
         return overlap * Math.pow(similarity, APPEARANCE_POWER) * sameClass;
     }
 
+    /** Whether an object is too small for the flow, in a frame of this size. */
+    static boolean isTiny(BoxedMask mask, int width, int height) {
+        return Math.max(mask.box().width(), mask.box().height()) < TINY * Math.max(width, height);
+    }
+
     /** Masks tell neighbours apart, and boxes with a margin still meet where the flow has fallen behind. */
-    private static double overlap(BoxedMask one, BoxedMask other) {
+    private double overlap(BoxedMask one, BoxedMask other) {
+        int width = object.mask().width();
+        int height = object.mask().height();
+        if (isTiny(one, width, height) && isTiny(other, width, height)) {
+            // These move by their own length between key frames, so only their distance counts.
+            int margin = (int) Math.ceil(TINY / 2 * Math.max(width, height));
+            return one.box().grown(margin, margin).iou(other.box().grown(margin, margin));
+        }
         double boxes = one.box().grown(MARGIN).iou(other.box().grown(MARGIN));
         return boxes == 0 ? 0 : (boxes + one.iou(other)) / 2;
     }

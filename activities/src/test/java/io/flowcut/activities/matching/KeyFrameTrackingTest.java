@@ -68,6 +68,21 @@ class KeyFrameTrackingTest {
     }
 
     @Test
+    void tinyObjectsThatTheFlowDoesNotSeeMayMoveByTheirOwnLengthBetweenKeyFrames() {
+        IntFunction<Rle> right = t -> Scene.box(20 + t / 2, 20, 2, 2);
+        IntFunction<Rle> left = t -> Scene.box(30 - t / 2, 26, 2, 2);
+
+        List<Track> tracks =
+                track(25, 0, t -> List.of(person(right.apply(t), 0.55, RED), person(left.apply(t), 0.5, RED)));
+
+        assertThat(tracks)
+                .hasSize(2)
+                .allSatisfy(track -> assertThat(track.masks()).hasSize(25));
+        assertThat(tracks.get(0).masks().get(22).mask()).isEqualTo(right.apply(22));
+        assertThat(tracks.get(1).masks().get(22).mask()).isEqualTo(left.apply(22));
+    }
+
+    @Test
     void twoObjectsThatCrossKeepTheirIdentitiesAndShareNoPixel() {
         IntFunction<Rle> right = t -> Scene.box(20 + t, 20, 14, 30);
         IntFunction<Rle> left = t -> Scene.box(60 - t, 22, 14, 30);
