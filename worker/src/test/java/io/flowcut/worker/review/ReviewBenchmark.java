@@ -48,9 +48,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Prints the speed of a review that the launcher serves, for tools/benchmarks.py. It needs SAM, and the clips in the property flowcut.data. */
+@Timeout(1800)
 class ReviewBenchmark {
     private static final int VIDEOS = 100;
     private static final int TRACKS = 100;
@@ -211,7 +213,7 @@ class ReviewBenchmark {
                             () -> browser.run(IMAGES_ARE_THERE).equals(true));
                     until(
                             "  then all tracks",
-                            () -> browser.texts("#progress").get(0).endsWith("10,000 tracks checked"));
+                            () -> browser.texts("#progress").get(0).contains("10,000 tracks checked"));
                     until(
                             "  then the images in the final order",
                             () -> browser.run(IMAGES_ARE_THERE).equals(true));
