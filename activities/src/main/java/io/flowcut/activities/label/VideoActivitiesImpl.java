@@ -145,6 +145,8 @@ public final class VideoActivitiesImpl implements VideoActivities {
             StepStats all = StepStats.timed(Step.CRF.label(), 0);
             for (ChunkKeys keys : networks.keys(chunk.video(), chunk.config())) {
                 StepStats own = keys.within(chunk.frames()).stream()
+                        .filter(frames -> !isCloserLook(keys)
+                                || store.has(keys.proposals(frames).hex()))
                         .map(frames -> keys.proposer().traits().keyFrames()
                                 ? segment(keys, frames, progress)
                                 : keys.samTracks()
@@ -222,7 +224,29 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     @Override
     public MatchingResult matchMasks(ChunkRequest video) {
-        return ActivityBoundary.call(progress -> new ProposerMatching(store, video.video(), progress)
-                .process(networks.keys(video.video().view(), video.config())));
+        return ActivityBoundary.call(progress -> {
+            List<ChunkKeys> all = networks.keys(video.video().view(), video.config());
+            all.stream().filter(VideoActivitiesImpl::isCloserLook).forEach(keys -> complete(keys, progress));
+            return new ProposerMatching(store, video.video(), progress).process(all);
+        });
+    }
+
+    private static boolean isCloserLook(ChunkKeys keys) {
+        return keys.proposer() instanceof CrowdProposer;
+    }
+
+    /**
+     * Workers of 0.1.0 leave the closer look out of the steps that they take. Beginning the video again would not help, since they may get the
+     * same steps each time.
+     */
+    private void complete(ChunkKeys keys, StepProgress progress) {
+        keys.proposer().run(Step.OBJECTS, keys, keys.wholeVideo(), host, progress);
+        StepProgress checked = progress.tally("chunks checked");
+        for (FrameRange chunk : keys.chunks()) {
+            if (!store.has(keys.refined(chunk).hex())) {
+                segment(keys, chunk, progress);
+            }
+            checked.finished(0);
+        }
     }
 }

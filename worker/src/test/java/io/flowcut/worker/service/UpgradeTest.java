@@ -72,7 +72,7 @@ class UpgradeTest {
             assertThat(today.terminate(60)).isZero();
             cluster.jobs().resume(job);
             Cluster.Run result = cluster.result(job);
-            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
 
             List<HistoryEvent> events = Stream.concat(
                             Stream.of(job),
@@ -80,6 +80,11 @@ class UpgradeTest {
                     .flatMap(client::streamHistory)
                     .toList();
             assertThat(events).noneMatch(HistoryEvent::hasWorkflowTaskFailedEventAttributes);
+            assertThat(events)
+                    .as("no video begins again because a released worker has left out a step")
+                    .allMatch(event -> event.getWorkflowExecutionStartedEventAttributes()
+                            .getContinuedExecutionRunId()
+                            .isEmpty());
             for (ProgramProcess worker : List.of(released, today, rolledBack)) {
                 assertThat(worker.err()).contains("computed frames").doesNotContain("Unrecognized field");
                 assertThat(events)
