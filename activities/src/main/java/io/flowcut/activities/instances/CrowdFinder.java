@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntToDoubleFunction;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -85,22 +84,25 @@ public final class CrowdFinder {
 
     /** Whether it has stored any object. */
     public static boolean foundAny(RecordStore store, List<Chunk> chunks) {
-        return !storedFrames(store, chunks, found -> !found.objects().isEmpty()).isEmpty();
+        try (ChunkedRecords records = new ChunkedRecords(0, store, chunks, Chunk::frames, Chunk::objects)) {
+            return IntStream.range(0, chunks.get(chunks.size() - 1).frames().end())
+                    .anyMatch(frame -> CODEC.decode(records.next())
+                            .filter(found -> !found.objects().isEmpty())
+                            .isPresent());
+        }
     }
 
     /** The frames of the parts with tiny objects, except for their key frames. */
     public static BitSet tinyFrames(RecordStore store, List<Chunk> chunks) {
-        return storedFrames(store, chunks, FrameObjects::partial);
-    }
-
-    private static BitSet storedFrames(RecordStore store, List<Chunk> chunks, Predicate<FrameObjects> wanted) {
-        BitSet frames = new BitSet();
+        BitSet tiny = new BitSet();
         try (ChunkedRecords records = new ChunkedRecords(0, store, chunks, Chunk::frames, Chunk::objects)) {
             IntStream.range(0, chunks.get(chunks.size() - 1).frames().end())
-                    .filter(frame -> CODEC.decode(records.next()).filter(wanted).isPresent())
-                    .forEach(frames::set);
+                    .filter(frame -> CODEC.decode(records.next())
+                            .filter(FrameObjects::partial)
+                            .isPresent())
+                    .forEach(tiny::set);
         }
-        return frames;
+        return tiny;
     }
 
     /**
