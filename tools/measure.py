@@ -18,9 +18,9 @@ class Cost(NamedTuple):
     mebibytes: float
 
 
-def flowcut(*arguments: object, program: str = FLOWCUT) -> Cost:
+def flowcut(*arguments: object) -> Cost:
     """Ends the benchmark when the command fails."""
-    command = [program, *map(str, arguments)]
+    command = [FLOWCUT, *map(str, arguments)]
     start = time.monotonic()
     with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
         _, status, used = os.wait4(process.pid, 0)
