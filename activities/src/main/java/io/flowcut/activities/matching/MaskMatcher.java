@@ -4,10 +4,11 @@ import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.BoxedMask;
 import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.HungarianAssignment;
+import io.flowcut.activities.mask.Identity;
 import io.flowcut.activities.mask.Rle;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.ToDoubleBiFunction;
+import java.util.function.BiPredicate;
 
 /**
  * One-to-one match of the masks of two frames: of all matches whose pairs exceed the IoU gate, the one with the
@@ -28,17 +29,19 @@ public final class MaskMatcher {
 
     /** Per earlier mask the index of its later one, or {@link #NONE}. All masks have the size of the frame. */
     public int[] match(List<Rle> earlier, List<Rle> later) {
-        return match(earlier, later, Rle::iou);
+        return match(earlier, later, (i, j) -> false);
     }
 
     /** The same for objects. Those of one identity are compared by {@link #alignedIou}, so that small, fast ones have partners too. */
     int[] matchObjects(List<FrameObject> earlier, List<FrameObject> later) {
-        return match(
-                earlier,
-                later,
-                (first, second) -> first.identity() != null && first.identity().equals(second.identity())
-                        ? alignedIou(first.mask(), second.mask())
-                        : first.mask().iou(second.mask()));
+        return match(masks(earlier), masks(later), (i, j) -> {
+            Identity identity = earlier.get(i).identity();
+            return identity != null && identity.equals(later.get(j).identity());
+        });
+    }
+
+    static List<Rle> masks(List<FrameObject> objects) {
+        return objects.stream().map(FrameObject::mask).toList();
     }
 
     /** The IoU of two masks of one object. Where that is below the gate, the centres of their boxes are aligned first. */
@@ -57,16 +60,24 @@ public final class MaskMatcher {
                 .iou(other);
     }
 
-    private <T> int[] match(List<T> earlier, List<T> later, ToDoubleBiFunction<T, T> iou) {
+    private int[] match(List<Rle> earlier, List<Rle> later, BiPredicate<Integer, Integer> sameObject) {
         if (earlier.isEmpty() || later.isEmpty()) {
             int[] none = new int[earlier.size()];
             Arrays.fill(none, NONE);
             return none;
         }
+        // In a crowd most pairs are far apart, which their boxes show without a pass over their runs.
+        List<Box> boxes = later.stream().map(Rle::box).toList();
         double[][] cost = new double[earlier.size()][later.size()];
         for (int i = 0; i < cost.length; i++) {
+            Rle mask = earlier.get(i);
+            Box box = mask.box();
             for (int j = 0; j < cost[i].length; j++) {
-                cost[i][j] = cost(iou.applyAsDouble(earlier.get(i), later.get(j)));
+                if (sameObject.test(i, j)) {
+                    cost[i][j] = cost(alignedIou(mask, later.get(j)));
+                } else {
+                    cost[i][j] = cost(box.within(boxes.get(j)).area() == 0 ? 0 : mask.iou(later.get(j)));
+                }
             }
         }
         int[] partners = HungarianAssignment.solve(cost);

@@ -3,7 +3,6 @@ package io.flowcut.activities.matching;
 import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.FrameObjects;
 import io.flowcut.activities.mask.Identity;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayDeque;
@@ -102,7 +101,9 @@ public final class SegmentBuilder {
     }
 
     private List<Segment.SegmentObject> objects(List<FrameObject> earlier, List<FrameObject> later) {
-        int[] partners = tracked ? matcher.matchObjects(earlier, later) : matcher.match(masks(earlier), masks(later));
+        int[] partners = tracked
+                ? matcher.matchObjects(earlier, later)
+                : matcher.match(MaskMatcher.masks(earlier), MaskMatcher.masks(later));
         List<Segment.SegmentObject> objects = new ArrayList<>();
         for (int i = 0; i < partners.length; i++) {
             if (partners[i] != MaskMatcher.NONE) {
@@ -113,9 +114,5 @@ public final class SegmentBuilder {
             }
         }
         return objects;
-    }
-
-    private static List<Rle> masks(List<FrameObject> objects) {
-        return objects.stream().map(FrameObject::mask).toList();
     }
 }

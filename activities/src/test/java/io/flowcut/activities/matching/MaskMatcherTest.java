@@ -15,6 +15,15 @@ class MaskMatcherTest {
     }
 
     @Test
+    void masksThatShareOnePixelOverlapAndThoseThatOnlyTouchDoNot() {
+        Rle square = Rle.full(4, 4);
+        List<Rle> earlier = List.of(square.placed(0, 0, 64, 16), square.placed(30, 0, 64, 16));
+        List<Rle> later = List.of(square.placed(34, 0, 64, 16), square.placed(3, 3, 64, 16));
+
+        assertThat(new MaskMatcher(0).match(earlier, later)).containsExactly(1, MaskMatcher.NONE);
+    }
+
+    @Test
     void aFastObjectHasAPartnerInItsOwnTrackIfItKeepsItsShape() {
         MaskMatcher gate = new MaskMatcher(0.5);
         List<FrameObject> first = ofTrack(1, 0, 10);
