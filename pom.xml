@@ -30,6 +30,11 @@
     <maven.compiler.release>17</maven.compiler.release>
     <tests.groups/>
     <tests.forks>2</tests.forks>
+    <!-- The fast tests end before the optimising compiler has paid for itself. -->
+    <tests.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</tests.jit>
+    <!-- As in the launcher: only code that runs for long is optimised. -->
+    <tests.jit.slow>-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=20000
+      -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=1600000</tests.jit.slow>
     <tests.excluded>slow</tests.excluded>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
@@ -74,6 +79,8 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
     <errorprone.version>2.42.0</errorprone.version>
+    <!-- Every build runs NullAway. The other checks double the compiler's time, and are left to the profile lint. -->
+    <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
     <nullaway.version>0.12.10</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
   </properties>
@@ -319,7 +326,7 @@
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NarrowCalculation:OFF -Xep:ArrayRecordComponent:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.flowcut -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode ${errorprone.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.flowcut -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -354,9 +361,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- As in the launcher: to compile well what runs for a moment takes longer than to run it. -->
-            <argLine>-Xmx2g -Djava.awt.headless=true -XX:+UseParallelGC -XX:Tier4InvocationThreshold=200000
-              -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=1600000</argLine>
+            <!-- Huge pages speed up Java in a virtual machine, and only Linux knows the option. .mvn/jvm.config does the same for Maven. -->
+            <argLine>-Xmx2g -Xmn256m -Djava.awt.headless=true -XX:+UseParallelGC -XX:+IgnoreUnrecognizedVMOptions
+              -XX:+UseTransparentHugePages ${tests.jit}</argLine>
             <!-- Most tests use one core. -->
             <forkCount>${tests.forks}</forkCount>
             <groups>${tests.groups}</groups>
@@ -458,7 +465,6 @@
               <palantirJavaFormat>
                 <version>${palantir.version}</version>
               </palantirJavaFormat>
-              <removeUnusedImports/>
             </java>
           </configuration>
           <executions>
@@ -524,6 +530,7 @@
         <!-- They have several processes and threads of their own. -->
         <tests.forks>1</tests.forks>
         <tests.excluded/>
+        <tests.jit>${tests.jit.slow}</tests.jit>
       </properties>
     </profile>
     <profile>
@@ -536,6 +543,7 @@
       </activation>
       <properties>
         <tests.excluded/>
+        <tests.jit>${tests.jit.slow}</tests.jit>
       </properties>
     </profile>
     <!-- Native libraries of other machines than Linux on x86-64; none of these is tested. -->
@@ -578,6 +586,17 @@
         <native.platform>macosx-x86_64</native.platform>
         <pytorch.platform>osx-x86_64</pytorch.platform>
       </properties>
+    </profile>
+    <!-- All checks of Error Prone, for .ci/lint. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <errorprone.checks>-Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NarrowCalculation:OFF -Xep:ArrayRecordComponent:OFF</errorprone.checks>
+      </properties>
+      <build>
+        <!-- The compiler would skip the classes of another build, whose tests may also be running. -->
+        <directory>${project.basedir}/target/lint</directory>
+      </build>
     </profile>
     <!-- What the launcher needs: the program alone, without the checks of our code. -->
     <profile>

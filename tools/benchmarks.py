@@ -107,7 +107,7 @@ def review_speed(runs: Runs) -> Iterator[str]:
     runs.download(SAM)
     # The launcher must not build while the benchmark waits for it.
     yield from printed("./flowcut", "--version")
-    only = ("-Dtest=ReviewBenchmark", "-Dsurefire.failIfNoSpecifiedTests=false")
+    only = ("-Dtest=ReviewBenchmark", "-Dtests=all", "-Dsurefire.failIfNoSpecifiedTests=false")
     yield from printed("./mvnw", "-q", "-B", "-pl", "worker", "-am", "test", *only, f"-Dflowcut.data={runs.data}")
 
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FusionTest {
@@ -93,6 +94,7 @@ class FusionTest {
 
     /** Fails as well when the cues are no longer those that the network learned from. */
     @Test
+    @Tag("slow")
     void aTrainThatTheNetworkNeverSawIsFoundBetterThanByTheRules() throws IOException {
         Path data = Golden.shared().resolve("data");
         SeenShot shot =

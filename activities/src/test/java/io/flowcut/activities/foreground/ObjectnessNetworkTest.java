@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ObjectnessNetworkTest {
@@ -89,6 +90,7 @@ class ObjectnessNetworkTest {
     }
 
     @Test
+    @Tag("slow")
     void descriptorsAreTheSameOnAnyNumberOfThreads() throws Exception {
         byte[] expected = Runtimes.OBJECTNESS.descriptors(disc()).values();
         try (ModelRuntime other = new ModelRuntime(Runtimes.CPU.cache(), "cpu", 5)) {

@@ -138,6 +138,7 @@ class DatasetStepsTest {
     }
 
     @Test
+    @Tag("slow")
     void aLongVideoStandsInPartsAndIsReadAsOne() throws IOException {
         List<Track> tracks = List.of(track(1, 3, 4), track(2, 6000, 6001), track(3, 11_999));
         assemble(record(List.of(ok(0, "a")), List.of(outcome(1, result("long", 12_000, tracks))), List.of(ok(2, "b"))));

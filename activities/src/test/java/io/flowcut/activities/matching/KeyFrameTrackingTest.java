@@ -14,6 +14,7 @@ import io.flowcut.workflows.config.Plan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyFrameTrackingTest {
@@ -157,6 +158,7 @@ class KeyFrameTrackingTest {
     }
 
     @Test
+    @Tag("slow")
     void identitiesHoldThroughAShotThatIsLongerThanAWindow() {
         int frames = STRIDE * 1500 + 1;
 

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -171,6 +172,7 @@ class FileSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void readingGoesOnWhereAConnectionBroke() throws Exception {
         byte[] large = new byte[(20 << 20) + 1];
         new Random(2).nextBytes(large);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -69,6 +70,7 @@ class S3ServicesTest {
     /** Sent, then moved to its place, as annotations are. */
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void anObjectTooLargeForOneCallArrivesWholeOnEveryService(CompatibleS3.Service kind) throws Exception {
         byte[] large = new byte[(12 << 20) + 5];
         new Random(3).nextBytes(large);

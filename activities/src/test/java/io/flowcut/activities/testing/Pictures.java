@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import javax.imageio.ImageIO;
 
 /** Pictures by the JDK's own reader and writer: independent of the code under test. */
@@ -60,14 +61,19 @@ public final class Pictures {
     /** A smooth, textured picture that moves by (dx, dy) pixels a frame. */
     public static RgbImage moving(int width, int height, int frame, double dx, double dy) {
         byte[] pixels = new byte[3 * width * height];
+        double[] red = new double[width];
+        double[] green = new double[width];
+        Arrays.setAll(red, x -> Math.sin((x - frame * dx) / 5));
+        Arrays.setAll(green, x -> Math.sin((x - frame * dx) / 9 + 1));
         int at = 0;
         for (int y = 0; y < height; y++) {
+            double v = y - frame * dy;
+            double redOfRow = Math.cos(v / 7);
+            double greenOfRow = Math.sin(v / 4);
             for (int x = 0; x < width; x++) {
-                double u = x - frame * dx;
-                double v = y - frame * dy;
-                pixels[at++] = level(Math.sin(u / 5) * Math.cos(v / 7));
-                pixels[at++] = level(Math.sin(u / 9 + 1) * Math.sin(v / 4));
-                pixels[at++] = level(Math.cos((u + v) / 6));
+                pixels[at++] = level(red[x] * redOfRow);
+                pixels[at++] = level(green[x] * greenOfRow);
+                pixels[at++] = level(Math.cos((x - frame * dx + v) / 6));
             }
         }
         return new RgbImage(width, height, pixels);

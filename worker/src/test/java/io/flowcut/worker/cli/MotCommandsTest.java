@@ -111,6 +111,7 @@ class MotCommandsTest extends CommandTest {
     }
 
     @Test
+    @Tag("slow")
     void whatWasNotLookedAtIsLeftOutOrAnIgnoreRegion() throws IOException {
         succeed("generate", "--clips", "1", "--seed", "5", "--frames", "6", "--size", "96x64", "--out", path("clip"));
         succeed(

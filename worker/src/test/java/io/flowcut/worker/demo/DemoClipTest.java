@@ -9,6 +9,7 @@ import io.flowcut.worker.demo.Shake.Similarity;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ class DemoClipTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 11, 20})
+    @Tag("slow")
     void objectsAreOfOrdinarySizeAndMove(long seed) {
         DemoClip.Options options = new DemoClip.Options(seed, 24, 3, 432, 240);
         DemoClip clip = new DemoClip(options);

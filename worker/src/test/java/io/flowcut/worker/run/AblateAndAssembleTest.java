@@ -10,6 +10,7 @@ import io.flowcut.mlflow.TrackingEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ class AblateAndAssembleTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void settingsShareWhatTheyHaveInCommonAndTheirLabelsBecomeADataset() throws IOException {
         Path frames = Outputs.clip(folder.resolve("clip"), 6);
         Path masks = frames.resolveSibling("masks");

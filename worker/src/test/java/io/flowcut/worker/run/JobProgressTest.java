@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class JobProgressTest {
     private final List<String> works = new ArrayList<>();
 
     @Test
+    @Tag("slow")
     void goesOnWhileAVideoIsProbedItsObjectsAreLookedForAndItsMasksAreWritten() {
         Path clip = Outputs.clip(folder.resolve("clip"), FRAMES);
         FlowCutConfig config = new ConfigLoader(Map.of())

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class RepeatedFramesTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void repeatsHaveTheMasksOfWhatTheyRepeatAndChangeNoOther() throws IOException {
         Path once = Outputs.clip(folder.resolve("clip"), 6);
         List<Path> pictures;

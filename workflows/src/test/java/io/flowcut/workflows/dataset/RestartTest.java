@@ -27,9 +27,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A job is terminated, which leaves its video running, and another job is started under the same id. */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class RestartTest {
     @RegisterExtension
     static final TestWorkflowExtension TEMPORAL =

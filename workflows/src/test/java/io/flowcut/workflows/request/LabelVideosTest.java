@@ -38,9 +38,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Labelling as other applications ask for it, by typed stubs and by plain JSON. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class LabelVideosTest {
     private static final LabelRequest REQUEST = new LabelRequest(List.of("/videos"), "/labels");
 

@@ -31,7 +31,6 @@ import io.flowcut.workflows.training.TrainingProgress;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
-import io.temporal.client.WorkflowException;
 import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowStub;
@@ -197,14 +196,25 @@ class SelfTrainWorkflowTest {
 
     private static void awaitTraining(TestWorkflowEnvironment environment, String state) {
         TrainModel training = environment.getWorkflowClient().newWorkflowStub(TrainModel.class, ID + "/training");
-        await(() -> {
-            try {
-                return training.progress().state().equals(state);
-            } catch (WorkflowException e) {
-                // It has not started yet, or continues as new.
-                return false;
-            }
-        });
+        // The test server holds a query for ten seconds if its run continues as new meanwhile.
+        await(() -> trainingHasContinued(environment.getWorkflowClient()));
+        await(() -> training.progress().state().equals(state));
+    }
+
+    private static boolean trainingHasContinued(WorkflowClient client) {
+        if (client.streamHistory(ID)
+                .noneMatch(event -> event.getChildWorkflowExecutionStartedEventAttributes()
+                        .getWorkflowExecution()
+                        .getWorkflowId()
+                        .equals(ID + "/training"))) {
+            return false;
+        }
+        List<HistoryEvent> events = client.fetchHistory(ID + "/training").getEvents();
+        return !events.get(0)
+                        .getWorkflowExecutionStartedEventAttributes()
+                        .getContinuedExecutionRunId()
+                        .isEmpty()
+                && events.stream().anyMatch(HistoryEvent::hasWorkflowTaskCompletedEventAttributes);
     }
 
     private SelfTrainResult runWithAPause(TestWorkflowEnvironment environment) {

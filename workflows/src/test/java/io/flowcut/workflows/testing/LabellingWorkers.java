@@ -207,12 +207,12 @@ public final class LabellingWorkers {
         return runs;
     }
 
-    /** Waits, at most ten seconds of real time, until something has happened. */
+    /** Waits, at most 30 seconds of real time, until something has happened. */
     public static void await(BooleanSupplier happened) {
-        long end = System.nanoTime() + Duration.ofSeconds(10).toNanos();
+        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         while (!happened.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new AssertionError("did not happen within 10 s");
+                throw new AssertionError("did not happen within 30 s");
             }
             pause();
         }

@@ -21,11 +21,14 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where the steps that name tracks run. */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class NamingWorkflowTest {
     @RegisterExtension
     static final TestWorkflowExtension TEMPORAL =

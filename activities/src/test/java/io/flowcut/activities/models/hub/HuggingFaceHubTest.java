@@ -290,6 +290,7 @@ class HuggingFaceHubTest {
         "HEAD config.json, RateLimit, '\"resolvers\";r=0;t=0'",
         "GET model.safetensors, Retry-After, 1"
     })
+    @Tag("slow")
     void aRateLimitIsWaitedOut(String request, String header, String value) {
         server.busy(request, 429, header, value, 1);
         long start = System.nanoTime();

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -250,6 +251,7 @@ class InputResolverTest {
     }
 
     @Test
+    @Tag("slow")
     void aManifestOfAHundredThousandLinesKeepsItsOrder() throws IOException {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 100_000; i++) {

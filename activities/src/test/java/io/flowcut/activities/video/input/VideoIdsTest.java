@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,7 @@ class VideoIdsTest {
 
     /** As cameras call them; each new one must not be compared with all before. */
     @Test
+    @Tag("slow")
     void manyFilesOfOneNameTakeNoLongerThanAsManyOthers() {
         String[] paths =
                 IntStream.range(0, 50_000).mapToObj(i -> i + "/video.mp4").toArray(String[]::new);

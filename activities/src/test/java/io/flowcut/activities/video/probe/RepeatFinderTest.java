@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RepeatFinderTest {
     private static final int WIDTH = 320;
     private static final int HEIGHT = 176;
+    private static final RgbImage WALL = Pictures.moving(WIDTH, HEIGHT, 0, 0, 0);
 
     @TempDir
     Path folder;
@@ -147,15 +148,14 @@ class RepeatFinderTest {
 
     /** A textured square of 24 pixels that stands so far to the right before a still, textured wall, with noise of so many levels. */
     private RgbImage square(double x, double noise) {
-        RgbImage wall = Pictures.moving(WIDTH, HEIGHT, 0, 0, 0);
         RgbImage object = Pictures.moving(WIDTH, HEIGHT, 1, 60 + x, 70);
-        byte[] pixels = wall.pixels();
+        byte[] pixels = WALL.pixels().clone();
         for (int p = 0; p < WIDTH * HEIGHT; p++) {
             double left = p % WIDTH - 60 - x;
             int down = p / WIDTH - 70;
             // The pixels at the sides are partly covered.
             double covered = down < 0 || down >= 24 ? 0 : Math.max(0, Math.min(1, Math.min(left + 1, 24 - left)));
-            int grain = (int) Math.round(noise * random.nextGaussian());
+            int grain = noise == 0 ? 0 : (int) Math.round(noise * random.nextGaussian());
             for (int c = 3 * p; c < 3 * p + 3; c++) {
                 double level = covered * (object.pixels()[c] & 0xff) + (1 - covered) * (pixels[c] & 0xff) / 2;
                 pixels[c] = (byte) Math.max(0, Math.min(255, (int) level + grain));
