@@ -79,7 +79,7 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <!-- Every build runs NullAway. The other checks double the compiler's time, and are left to the profile lint. -->
+    <!-- Every build runs NullAway. The other checks make compiling several times slower, and are left to the profile lint. -->
     <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
     <nullaway.version>0.12.10</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
