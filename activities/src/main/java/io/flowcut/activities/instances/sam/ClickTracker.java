@@ -28,11 +28,7 @@ public final class ClickTracker implements AutoCloseable {
      * @param earlier the mask that the clicks mend, at any size; empty for a new object
      * @param choice 0 for SAM's likeliest answer, then its alternatives in turn
      */
-    public record Clicks(int frame, List<Click> points, List<Click> box, Optional<Rle> earlier, int choice) {
-        public Clicks(int frame, List<Click> points, Optional<Rle> earlier, int choice) {
-            this(frame, points, List.of(), earlier, choice);
-        }
-    }
+    public record Clicks(int frame, List<Click> points, List<Click> box, Optional<Rle> earlier, int choice) {}
 
     /** @param rough whether a closer look, which takes about a second, would give a finer mask */
     public record Answer(Rle mask, boolean rough) {}
@@ -60,12 +56,7 @@ public final class ClickTracker implements AutoCloseable {
         return seed(clicks, quick).map(seed -> new Answer(seed.mask(), quick && choice.isRough(seed)));
     }
 
-    /** Begins to carry that mask through a range, which has the frame of the clicks. */
-    public Optional<Propagation> propagate(Clicks clicks, FrameRange range) {
-        return seed(clicks, false).map(seed -> new Propagation(search, seed, range));
-    }
-
-    /** The same for a mask that is known, at any size. */
+    /** Begins to carry a mask of any size through a range, which includes its frame. */
     public Propagation propagate(int frame, Rle mask, FrameRange range) {
         return new Propagation(search, choice.given(frame, mask.resized(width, height)), range);
     }
