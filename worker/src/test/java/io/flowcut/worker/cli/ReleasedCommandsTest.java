@@ -34,7 +34,7 @@ class ReleasedCommandsTest extends CommandTest {
             Pattern.compile("(?m)^ {2,6}(?:(-\\w), )?(--[a-z0-9-]+)(\\[?)=?(\\S*)(.*(?:\\n {8,}.*)*)");
     private static final Pattern PARAMETER = Pattern.compile("(?m)^ {6}\\[?[A-Z]+]?(\\.{3})?(?= {2})");
     private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^ {2}([a-z-]+) {2,}");
-    private static final Pattern CHOICE = Pattern.compile("(?:One of|:) (\\w+(?:, \\w+)+)(?:\\.| \\()");
+    private static final Pattern CHOICE = Pattern.compile("(?:One of|:) ([\\w-]+(?:, [\\w-]+)+)(?:\\.| \\()");
 
     /** What is given where the help does not name a word; the others take any text. */
     private static final Map<String, String> VALUES = Map.of(
@@ -45,7 +45,7 @@ class ReleasedCommandsTest extends CommandTest {
             "1..5", "1");
 
     static Stream<String> releases() {
-        return Stream.of("d3953f2", "a956d5a", "913ce73d");
+        return Stream.of("d3953f2", "a956d5a", "913ce73d", "31aa8f7f");
     }
 
     private static Path released(String release) {
@@ -144,7 +144,7 @@ class ReleasedCommandsTest extends CommandTest {
         if (option.group(3).equals("[")) {
             return List.of("", "1");
         }
-        // The last release describes one preset before it lists the others.
+        // Release 913ce73d describes one preset before it lists the others.
         Matcher choice = CHOICE.matcher(
                 option.group(5).replaceAll("\\s+", " ").replaceFirst("best: .*?\\. (fast[^:]*):", ": best, $1."));
         if (List.of("FORMAT", "PRESET").contains(label)) {

@@ -3,7 +3,11 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.hub.HubOptions;
+import io.flowcut.activities.models.hub.HuggingFaceHub;
+import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.worker.service.ProgramProcess;
+import io.flowcut.worker.service.ProgramProcess.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
@@ -96,7 +100,7 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"d3953f2, 0", "913ce73d, 0.1"})
+    @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1"})
     void theDatasetIsAssembledAsItWas(String release, String valShare) throws IOException {
         copyShared("released/" + release);
         byte[] before = files("dataset").get("train.json");
@@ -208,19 +212,105 @@ class ReleasedOutputTest extends CommandTest {
         assertThat(checked(json("labels/annotations.json"))).containsAll(drawn);
     }
 
-    /** A model of this release is too large for the shared data, so the release itself trains one. */
+    @Test
+    void reviewedPromptsAreExportedAndCorrectedAndKeepWhatTheReviewSaid() throws IOException {
+        copyShared("released/31aa8f7f");
+        JsonNode released = json("labels/run.json");
+        succeed("export", path("labels"), "--format", "yolo", "--complete", "--out", path("yolo"));
+        assertThat(files("yolo/labels").values())
+                .hasSize(8)
+                .allSatisfy(file -> assertThat(
+                                new String(file, StandardCharsets.UTF_8).lines().map(line -> line.split(" ")[0]))
+                        .containsOnly("0", "2"));
+        succeed("review", path("labels"), "--out", path("review"));
+
+        succeed("export", path("labels"), "--format", "cvat", "--out", path("tracks.zip"));
+        succeed("import", path("tracks.zip"), "--into", path("labels"));
+        assertThat(out.toString()).endsWith("clip: nothing was changed\n");
+        try (var zip = FileSystems.newFileSystem(folder.resolve("tracks.zip"))) {
+            String xml = Files.readString(zip.getPath("annotations.xml"));
+            Files.writeString(folder.resolve("renamed.xml"), xml.replace("label=\"red\"", "label=\"blue\""));
+        }
+        succeed("import", path("renamed.xml"), "--into", path("labels"));
+        assertThat(framesByClass()).isEqualTo(Map.of("blue", frames(16), "crate", frames(13)));
+        assertThat(json("labels/run.json").at("/videos/0/complete"))
+                .hasSize(1)
+                .isEqualTo(released.at("/videos/0/complete"));
+    }
+
+    private static List<Integer> frames(int count) {
+        return IntStream.range(0, count).boxed().toList();
+    }
+
+    @Test
+    void aDatasetOfReviewedPromptsHasTheirCompleteFramesAndTheVerdictsOfTheSample() throws IOException {
+        copyShared("released/31aa8f7f");
+        succeed("dataset", "assemble", path("labels"), "--out", path("next"));
+        assertThat(json("next/videos.jsonl").get("complete"))
+                .hasSize(1)
+                .isEqualTo(json("dataset/videos.jsonl").get("complete"));
+        assertThat(json("next/dataset.json").get("estimates"))
+                .hasSize(1)
+                .containsExactlyElementsOf(json("dataset/dataset.json").get("estimates"));
+    }
+
     @Test
     @Tag("slow")
-    void aModelThatTheLastReleaseTrainedPredictsItsClasses() throws Exception {
-        copyShared("released/913ce73d");
+    void promptsAreLabelledAgainAndKeepTheirReview() throws IOException {
+        copyShared("released/31aa8f7f");
+        String sam = "facebook/sam2.1-hiera-tiny";
+        // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
+        // cache.
+        new HuggingFaceHub(HubOptions.of(System.getenv()))
+                .fetch(
+                        sam,
+                        "main",
+                        List.of("config.json", "preprocessor_config.json", "model.safetensors"),
+                        Progress.NONE);
+        environment = Map.of("FLOWCUT_MODELS_CACHE", path("models"));
+        succeed("models", "add", sam);
+        JsonNode released = json("labels/run.json");
+        List<String> corrected = checked(json("labels/annotations.json"));
+
+        succeed(
+                "label",
+                path("clip.mp4"),
+                "--prompts",
+                path("prompts/clip.json"),
+                "--end",
+                "16f",
+                "--out",
+                path("labels"));
+
+        assertThat(framesByClass()).isEqualTo(Map.of("red", frames(16), "crate", frames(13)));
+        assertThat(checked(json("labels/annotations.json"))).hasSize(2).contains(corrected.get(1));
+        assertThat(json("labels/run.json").at("/videos/0/complete")).isEqualTo(released.at("/videos/0/complete"));
+    }
+
+    /** The models of these releases are too large for the shared data, so each release itself trains one. */
+    @ParameterizedTest
+    @CsvSource({"OLDEST, 913ce73d, blue red crate", "LAST, 31aa8f7f, red blue crate"})
+    @Tag("slow")
+    void aModelThatAReleaseTrainedPredictsItsClasses(Release release, String commit, String classes) throws Exception {
+        copyShared("released/" + commit);
         List<String> train =
                 List.of("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
-        try (ProgramProcess release = ProgramProcess.released(folder, "train", Map.of(), train)) {
-            assertThat(release.waitFor(600)).as(release::err).isZero();
+        try (ProgramProcess training = ProgramProcess.released(release, folder, "train", Map.of(), train)) {
+            assertThat(training.waitFor(600)).as(training::err).isZero();
         }
         succeed("predict", path("clip.mp4"), "--model", path("trained/model"), "--out", path("predicted"));
         assertThat(files("predicted/masks")).hasSize(24);
         assertThat(json("predicted/annotations.json").get("categories").findValuesAsText("name"))
-                .containsExactly("blue", "red", "crate");
+                .containsExactly(classes.split(" "));
+    }
+
+    @Test
+    @Tag("slow")
+    void theDatasetOfTheLastReleaseIsTrainedOn() throws IOException {
+        copyShared("released/31aa8f7f");
+        succeed("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
+        JsonNode model = json("trained/model/model.json");
+        assertThat(model.get("step").asInt()).isEqualTo(2);
+        assertThat(model.get("classes")).isEqualTo(json("dataset/dataset.json").get("classes"));
     }
 }

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -127,15 +128,15 @@ final class Cluster implements AutoCloseable {
 
     /** Starts a worker. */
     ProgramProcess beginWorker(String... more) {
-        return beginWorker(false, more);
+        return beginWorker(Optional.empty(), more);
     }
 
-    /** Starts a worker of the last release. */
-    ProgramProcess beginReleasedWorker() {
-        return beginWorker(true);
+    /** Starts a worker of a release. */
+    ProgramProcess beginReleasedWorker(ProgramProcess.Release release) {
+        return beginWorker(Optional.of(release));
     }
 
-    private ProgramProcess beginWorker(boolean released, String... more) {
+    private ProgramProcess beginWorker(Optional<ProgramProcess.Release> release, String... more) {
         List<String> arguments = new ArrayList<>(List.of("worker", "--debug", "--set", "worker.slots=1"));
         arguments.addAll(List.of(more));
         // As on a machine of its own, unless a test says otherwise.
@@ -144,8 +145,8 @@ final class Cluster implements AutoCloseable {
                 "FLOWCUT_STORAGE_SCRATCH",
                 folder.resolve("scratch-" + workers.size()).toString());
         String name = "worker-" + workers.size();
-        ProgramProcess worker = released
-                ? ProgramProcess.released(folder, name, own, arguments)
+        ProgramProcess worker = release.isPresent()
+                ? ProgramProcess.released(release.get(), folder, name, own, arguments)
                 : ProgramProcess.start(folder, name, own, arguments);
         workers.add(worker);
         return worker;

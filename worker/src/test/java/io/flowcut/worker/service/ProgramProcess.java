@@ -49,18 +49,30 @@ public final class ProgramProcess implements AutoCloseable {
         return start(command, logs, name, environment);
     }
 
-    /**
-     * The same with release 913ce73d, whose launcher FLOWCUT_RELEASE names; {@code .ci/run} builds it. Without it the calling test
-     * is skipped, or fails when FLOWCUT_REQUIRE_SERVICES=1.
-     */
+    /** The releases that {@code .ci/run} builds, each with the variable that names its launcher. */
+    public enum Release {
+        /** 31aa8f7f. */
+        LAST("FLOWCUT_RELEASE"),
+        /** 913ce73d, the oldest one whose workers can share a job with today's. */
+        OLDEST("FLOWCUT_OLDEST_RELEASE");
+
+        private final String variable;
+
+        Release(String variable) {
+            this.variable = variable;
+        }
+    }
+
+    /** The same with a release. Without its build the calling test is skipped, or fails when FLOWCUT_REQUIRE_SERVICES=1. */
     public static ProgramProcess released(
-            Path logs, String name, Map<String, String> environment, List<String> arguments) {
-        String launcher = System.getenv("FLOWCUT_RELEASE");
+            Release release, Path logs, String name, Map<String, String> environment, List<String> arguments) {
+        String launcher = System.getenv(release.variable);
         if (launcher == null) {
+            String missing = "no build of the release (set " + release.variable + ")";
             if ("1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
-                throw new IllegalStateException("FLOWCUT_REQUIRE_SERVICES=1 and no release (set FLOWCUT_RELEASE)");
+                throw new IllegalStateException("FLOWCUT_REQUIRE_SERVICES=1 and " + missing);
             }
-            Assumptions.abort("skipped: no build of the last release (set FLOWCUT_RELEASE)");
+            Assumptions.abort("skipped: " + missing);
         }
         List<String> command = new ArrayList<>(List.of(launcher));
         command.addAll(arguments);

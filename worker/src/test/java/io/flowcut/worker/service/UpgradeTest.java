@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.service.ProgramProcess.Release;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.video.VideoWorkflow;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Workers of release 913ce73d and of today share jobs on a real Temporal server. */
+/** Workers of the last release and of today share jobs on a real Temporal server. */
 @Tag("slow")
 class UpgradeTest {
     private static final int VIDEOS = 6;
@@ -58,7 +59,7 @@ class UpgradeTest {
     @Test
     void aJobGetsTheLabelsOfAPlainRunThroughUpgradeAndRollback() throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
-            ProgramProcess released = cluster.beginReleasedWorker();
+            ProgramProcess released = cluster.beginReleasedWorker(Release.LAST);
             Path videos = Cluster.videos(folder, VIDEOS, 16);
             String job = cluster.submit(videos, "--set", "dataset.parallelism=1");
 
@@ -68,7 +69,8 @@ class UpgradeTest {
             labelUntil(cluster, job, 2);
             assertThat(released.terminate(60)).isZero();
             labelUntil(cluster, job, 4);
-            ProgramProcess rolledBack = cluster.beginReleasedWorker().await("worker ready");
+            ProgramProcess rolledBack =
+                    cluster.beginReleasedWorker(Release.LAST).await("worker ready");
             assertThat(today.terminate(60)).isZero();
             cluster.jobs().resume(job);
             Cluster.Run result = cluster.result(job);
@@ -113,7 +115,7 @@ class UpgradeTest {
         cluster.jobs().pause(job);
     }
 
-    /** Two files whose frame rate varies. With {@code footage.fps}, today's probe describes them in a field that the release lacks. */
+    /** Two files whose frame rate varies. With {@code footage.fps}, today's probe describes them in a field that the oldest release lacks. */
     private Path variableRateVideos() throws Exception {
         Path videos = Files.createDirectory(folder.resolve("videos"));
         long[] microseconds = LongStream.range(0, 33)
@@ -154,7 +156,7 @@ class UpgradeTest {
                     .forEach(id -> client.newUntypedWorkflowStub(id).terminate("seen"));
 
             assertThat(today.terminate(60)).isZero();
-            ProgramProcess released = cluster.beginReleasedWorker();
+            ProgramProcess released = cluster.beginReleasedWorker(Release.OLDEST);
             cluster.jobs().resume(job);
             awaitMessage(cluster, job, "waits for a newer worker");
             stub("continued").start(request.put("newerVideos", true));

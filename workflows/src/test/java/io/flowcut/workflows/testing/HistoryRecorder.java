@@ -7,13 +7,16 @@ import static io.flowcut.workflows.testing.LabellingWorkers.request;
 import static io.flowcut.workflows.testing.LabellingWorkers.withNetwork;
 
 import io.flowcut.workflows.config.DatasetConfig;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.VideoSource;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.temporal.activity.Activity;
 import io.temporal.api.common.v1.WorkflowExecution;
@@ -39,7 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Writes the histories that {@link ReplayTest} replays, together with the methods {@code record} of the tests of assembly
- * and training. No test: until the first release, run them after a change that needs new histories, by
+ * and training. No test: run them after a change that needs new histories, by
  *
  * <pre>./mvnw -pl workflows test -Dtest='HistoryRecorder,*WorkflowTest#record' -Dflowcut.record=true -Dtests=all</pre>
  */
@@ -71,15 +74,12 @@ class HistoryRecorder {
     }
 
     private static VideoRequest videoRequest(PipelineConfig config) {
+        return videoRequest(FakeSteps.video("v"), config);
+    }
+
+    private static VideoRequest videoRequest(VideoSource video, PipelineConfig config) {
         return new VideoRequest(
-                FakeSteps.video("v"),
-                config,
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                0,
-                Optional.empty(),
-                Optional.empty());
+                video, config, Optional.empty(), false, Optional.empty(), 0, Optional.empty(), Optional.empty());
     }
 
     private void videoOfThreeChunks(String name, PipelineConfig config, TestWorkflowEnvironment environment)
@@ -103,6 +103,30 @@ class HistoryRecorder {
     @Test
     void videoThatAModelPredicts(TestWorkflowEnvironment environment) throws IOException {
         videoOfThreeChunks("video-predicted", predicting(CONFIG), environment);
+    }
+
+    @Test
+    void videoWithPromptsAndADetector(TestWorkflowEnvironment environment) throws IOException {
+        PipelineConfig detecting = new PipelineConfig(
+                CONFIG.chunk(),
+                CONFIG.flow(),
+                CONFIG.features(),
+                CONFIG.ncut(),
+                CONFIG.crf(),
+                CONFIG.matching(),
+                CONFIG.prediction(),
+                CONFIG.dataset(),
+                CONFIG.outline(),
+                CONFIG.footage(),
+                CONFIG.classes(),
+                CONFIG.instances(),
+                new DetectorConfig("detector", 0, 5, 1, false),
+                CONFIG.prompts());
+        VideoSource prompted = FakeSteps.video("v").with(new PromptsConfig.Labels("v.txt", FakeSteps.ref("v"), true));
+        steps.frames("v", 40);
+        LabellingWorkers workers = LabellingWorkers.start(environment, steps);
+        workers.video("video-prompted").labelVideo(videoRequest(prompted, detecting));
+        write("video-prompted", workers.client().fetchHistory("video-prompted"));
     }
 
     @Test

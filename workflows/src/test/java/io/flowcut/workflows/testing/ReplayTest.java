@@ -30,6 +30,7 @@ class ReplayTest {
         "video-hosts, video-hosts",
         "video-lost-artifact, video-lost-artifact",
         "video-predicted, video-predicted",
+        "video-prompted, video-prompted",
         "assembly, assembly",
         "training, training",
         "dataset-failed-video, dataset",
@@ -38,7 +39,15 @@ class ReplayTest {
         "dataset-hands-over, dataset",
         "dataset-carried-video, dataset",
         "label-videos, labels",
-        "self-train, loop",
+        "self-train, loop"
+    })
+    void recordedHistoriesReplayAndSoDoThoseOfTheLastRelease(String name, String workflowId) throws IOException {
+        assertReplays(name, workflowId);
+        assertReplays("31aa8f7f/" + name, workflowId);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "3738127/assemble-dataset, dataset",
         "a956d5a/dataset-adopts, dataset",
         "a956d5a/video-cancelled-with-attributes, video",
@@ -46,9 +55,13 @@ class ReplayTest {
         "a956d5a/video-preempted, video",
         "a956d5a/video-sam, video"
     })
-    void recordedHistoriesReplay(String name, String workflowId) throws IOException {
+    void historiesOfEarlierReleasesReplay(String name, String workflowId) throws IOException {
+        assertReplays(name, workflowId);
+    }
+
+    private static void assertReplays(String name, String workflowId) throws IOException {
         WorkflowExecutionHistory history = WorkflowExecutionHistory.fromJson(read(name), workflowId);
-        assertThatCode(() -> LabellingWorkers.replay(history)).doesNotThrowAnyException();
+        assertThatCode(() -> LabellingWorkers.replay(history)).as(name).doesNotThrowAnyException();
     }
 
     /** An earlier program left out what the probe of a newer worker said of repeats. */

@@ -16,7 +16,6 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
-import io.flowcut.workflows.api.SelfTrainControls;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.api.TrainRequest;
 import io.flowcut.workflows.config.FootageConfig;
@@ -188,8 +187,6 @@ public class PayloadTypesTest {
     @Test
     void thereIsNoSignalThatAnOlderWorkerWouldPassOver() throws IOException {
         assertThat(CLASSES.stream()
-                        // No release knows its workflow, so none takes its signals.
-                        .filter(type -> type != SelfTrainControls.class)
                         .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                         .filter(method -> method.isAnnotationPresent(SignalMethod.class))
                         .map(PayloadTypesTest::name))
