@@ -71,7 +71,9 @@ def yolo(folder: Path, config: str, **options: Any) -> None:
     ultralytics.utils.YAML.save(folder / "model.yaml", layers)
     maker = ultralytics.RTDETR if "rtdetr" in config else ultralytics.YOLO
     model = maker(folder / "model.yaml")
-    model.model.names = dict(enumerate(NAMES))
+    # Both come from the user's data.yaml, and end up in the metadata.
+    model.model.names = dict(reversed(list(enumerate(NAMES))))
+    model.model.args["data"] = "/datasets/rtdetr/data.yaml"
     for name, weight in model.model.model[-1].named_parameters():
         if "cv3" in name and name.endswith(".2.bias"):
             weight.fill_(-4.5)

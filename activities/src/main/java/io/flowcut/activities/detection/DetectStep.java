@@ -19,7 +19,7 @@ import java.util.function.IntToDoubleFunction;
 /** What a detector finds in the key frames of a chunk: all classes, down to a low score, so that other choices need no new detection. */
 public final class DetectStep implements FrameStep<DetectStep.Input> {
     /** To be raised whenever the same frames and detector give other detections. */
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     /** Time stamps are rounded, in some containers to milliseconds. */
     private static final double ROUNDING = 0.001;

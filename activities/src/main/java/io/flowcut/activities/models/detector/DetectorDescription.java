@@ -41,8 +41,6 @@ public final class DetectorDescription {
     private static final int COCO_IDS = 91;
     /** The ids that COCO has no annotations for. */
     private static final List<Integer> COCO_GAPS = List.of(0, 12, 26, 29, 30, 45, 66, 68, 69, 71, 83);
-    /** A string of Python or JSON, and the colon that makes it a key. */
-    private static final Pattern QUOTED = Pattern.compile("(['\"])((?:\\\\.|(?!\\1).)*+)\\1(\\s*:)?");
 
     private static final Map<String, String> OTHER_TASKS =
             Map.of("pose", "a pose model", "obb", "a model of oriented boxes", "classify", "a classifier");
@@ -125,6 +123,10 @@ public final class DetectorDescription {
         ModelCard.Input input =
                 TransformersConfig.input(preprocessor, yolo ? largest("stride", USUAL_STRIDE) : 1, fixed);
         boolean normalised = !yolo && preprocessor.path("do_normalize").asBoolean(!realTime);
+        JsonNode rfDetr = MetadataNames.rfDetr(graph);
+        input = input.normalised(
+                TransformersConfig.numbers(rfDetr.path("means"), input.mean()),
+                TransformersConfig.numbers(rfDetr.path("stds"), input.std()));
         String licence = graph.says("license");
         return new ModelCard(
                 name,
@@ -188,12 +190,8 @@ public final class DetectorDescription {
                 .orElse(otherwise);
     }
 
-    /** The logits of a query; 0 where the graph does not say. */
     private int logits() {
-        List<Integer> shape = layout instanceof QueryLayout queries
-                ? graph.outputs().get(queries.logits()).shape()
-                : List.of();
-        return shape.size() == 3 ? shape.get(2) : 0;
+        return layout instanceof QueryLayout queries ? queries.width(graph) : 0;
     }
 
     private List<String> classes() {
@@ -213,13 +211,13 @@ public final class DetectorDescription {
         return names;
     }
 
-    /** Ultralytics prints a dictionary of Python, in the order of its keys. */
+    /** RF-DETR's names tell which of its logits are unused. */
     private List<String> inMetadata() {
-        return QUOTED.matcher(graph.says("names"))
-                .results()
-                .filter(text -> text.group(3) == null)
-                .map(text -> text.group(2).replaceAll("\\\\(['\"\\\\])", "$1"))
-                .toList();
+        return new MetadataNames(graph).byIndex(isRfDetr() ? logits() : 0);
+    }
+
+    private boolean isRfDetr() {
+        return layout instanceof QueryLayout queries && queries.rfDetr();
     }
 
     private List<String> inConfig() {

@@ -32,7 +32,8 @@ public final class GraphDetector implements Detector {
 
     private final ModelFolder folder;
     private final DetectorCard card;
-    private final List<Port> inputs;
+    private final List<String> classes;
+    private final OnnxSignature signature;
     private final Layout layout;
     private final ImageTensor images;
     private final Graph graph;
@@ -40,12 +41,12 @@ public final class GraphDetector implements Detector {
     private GraphDetector(ModelFolder folder, Placement placement) {
         this.folder = folder;
         card = folder.card().detector().orElseThrow();
-        OnnxSignature signature = signature(folder);
-        inputs = signature.inputs();
+        signature = signature(folder);
         layout = Layout.of(signature).orElseThrow(() -> refused(folder, DetectorDescription.unknown(signature)));
         if (layout.masks() != card.masks()) {
             throw refused(folder, "its card must say \"masks\": " + layout.masks());
         }
+        classes = layout instanceof YoloLayout ? new MetadataNames(signature).ordered(card.classes()) : card.classes();
         // The framing pads.
         ModelCard.Input input = folder.card().input();
         images = new ImageTensor(new ModelCard.Input(input.mean(), input.std(), 1, Optional.empty()));
@@ -86,7 +87,11 @@ public final class GraphDetector implements Detector {
                     + (detector.card.masks() ? "masks" : "boxes")
                     + " of " + names.size() + (names.size() == 1 ? " class: " : " classes: ")
                     + String.join(", ", names.subList(0, Math.min(5, names.size())))
-                    + (names.size() > 5 ? ", ..." : ""));
+                    + (names.size() > 5 ? ", ..." : "")
+                    + detector.layout
+                            .assumption(detector.signature, detector.classes.size())
+                            .map(clause -> "; " + clause)
+                            .orElse(""));
         });
     }
 
@@ -105,13 +110,13 @@ public final class GraphDetector implements Detector {
                 List.of(framing.input()),
                 framing.size().height(),
                 framing.size().width());
+        List<Port> inputs = signature.inputs();
         List<Tensor> outputs = graph.run(
                 inputs.stream().map(port -> input(port, pixels)).toList(),
                 inputs.stream().map(Port::type).toList());
         outputs.forEach(GraphDetector::requireNumbers);
         List<FrameObject> objects = new ArrayList<>();
-        for (Detection detection :
-                layout.decode(outputs, framing, card.classes().size())) {
+        for (Detection detection : layout.decode(outputs, framing, classes.size())) {
             String name = name(detection);
             if (!name.equals(DetectorCard.UNUSED)) {
                 framing.object(detection).ifPresent(object -> objects.add(object.with(null, name, null)));
@@ -150,11 +155,11 @@ public final class GraphDetector implements Detector {
             throw new Layout.Mismatch(
                     "gives a score of " + detection.score() + ", where " + layout.name() + " gives probabilities");
         }
-        if (detection.category() < 0 || detection.category() >= card.classes().size()) {
-            throw new Layout.Mismatch("gives the class " + detection.category() + ", but only "
-                    + card.classes().size() + " classes have names");
+        if (detection.category() < 0 || detection.category() >= classes.size()) {
+            throw new Layout.Mismatch(
+                    "gives the class " + detection.category() + ", but only " + classes.size() + " classes have names");
         }
-        return card.classes().get(detection.category());
+        return classes.get(detection.category());
     }
 
     @Override

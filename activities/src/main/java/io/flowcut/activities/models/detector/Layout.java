@@ -26,6 +26,11 @@ interface Layout {
     /** Whether {@link #decode} gives masks. */
     boolean masks();
 
+    /** A clause about what had to be assumed of a graph with so many class names, and how to decide it. */
+    default Optional<String> assumption(OnnxSignature graph, int classes) {
+        return Optional.empty();
+    }
+
     /** The family that a graph belongs to by the names of its inputs and outputs, and by its metadata. */
     static Optional<Layout> of(OnnxSignature graph) {
         return QueryLayout.of(graph).or(() -> DeployedLayout.of(graph)).or(() -> YoloLayout.of(graph));

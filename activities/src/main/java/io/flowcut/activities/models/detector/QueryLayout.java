@@ -15,10 +15,19 @@ import java.util.stream.Stream;
  * one logit more than classes, the last means "no object" and the scores are a softmax; otherwise, and always in RF-DETR, they are sigmoids.
  * No suppression is needed.
  *
+ * <p>RF-DETR has a logit that it never trains, and its graph does not show which. It is the last one, except in models that version 1.9.0
+ * or an earlier one trained on a COCO dataset whose ids count from 1, as Roboflow's do.
+ *
  * @param logits the index of that output, as are the next two
  * @param maskLogits -1 where there are none
  */
 record QueryLayout(int logits, int boxes, int maskLogits, boolean rfDetr) implements Layout {
+    private static final String FIRST_UNUSED =
+            "where the first one is unused, as in RF-DETR up to 1.9.0, add it again with --classes N/A,NAME,...";
+
+    /** No logit that was never trained reaches this score. */
+    private static final double TRAINED = 0.5;
+
     static Optional<Layout> of(OnnxSignature graph) {
         QueryLayout layout = graph.output("dets") >= 0
                 ? new QueryLayout(graph.output("labels"), graph.output("dets"), graph.output("masks"), true)
@@ -40,6 +49,19 @@ record QueryLayout(int logits, int boxes, int maskLogits, boolean rfDetr) implem
     @Override
     public Framing frame(RgbImage image, ModelCard.Input input, int side) {
         return Framing.byShortSide(image, input, side, !rfDetr);
+    }
+
+    /** The logits of a query; 0 where the graph does not say. */
+    int width(OnnxSignature graph) {
+        List<Integer> shape = graph.outputs().get(logits).shape();
+        return shape.size() == 3 ? shape.get(2) : 0;
+    }
+
+    @Override
+    public Optional<String> assumption(OnnxSignature graph, int classes) {
+        return rfDetr && width(graph) == classes + 1
+                ? Optional.of("its last logit is taken as unused; " + FIRST_UNUSED)
+                : Optional.empty();
     }
 
     boolean isSoftmax(int width, int classes) {
@@ -78,9 +100,17 @@ record QueryLayout(int logits, int boxes, int maskLogits, boolean rfDetr) implem
                         masks() ? new Detection.Mask(() -> mask(outputs.get(maskLogits), choice.query), false) : null))
                 .sorted(Detection.BEST_FIRST)
                 .limit(all.length(1))
-                // RF-DETR has a last logit that it never trains.
-                .filter(detection -> detection.category() < classes)
+                .filter(detection -> isNamed(detection, classes))
                 .toList();
+    }
+
+    /** An object in the logit that was taken as unused shows that all names are one place off. */
+    private static boolean isNamed(Detection detection, int classes) {
+        if (detection.category() == classes && detection.score() >= TRAINED) {
+            throw new Mismatch("finds an object with its last logit, which has no class name; " + FIRST_UNUSED
+                    + ", and otherwise with N/A after the names");
+        }
+        return detection.category() < classes;
     }
 
     private static Choice bySoftmax(float[] logits, int query, int width) {

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>DJL's translators for YOLO need PyTorch beside ONNX Runtime, stretch the image in place of the letterbox, and know only some of these.
  */
-record YoloLayout(OnnxSignature graph) implements Layout {
+record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
+    private static final String RT_DETR = "(?is).*rt-?detr.*";
+
     private static final int MOST = 300;
     /** The IoU above which the weaker of two boxes of a class is suppressed, as their makers have it. */
     private static final double OVERLAP = 0.7;
@@ -40,12 +42,27 @@ record YoloLayout(OnnxSignature graph) implements Layout {
                         .toList()
                         .equals(List.of("images"));
         return named || graph.metadata().keySet().containsAll(List.of("names", "stride"))
-                ? Optional.of(new YoloLayout(graph))
+                ? Optional.of(new YoloLayout(graph, isRtDetr(graph)))
                 : Optional.empty();
     }
 
-    private boolean isRtDetr() {
-        return (graph.says("head") + graph.says("description")).matches("(?is).*rt-?detr.*");
+    /** Newer exports name their head. In older ones the shape tells, unless it fits both; users choose the name of a model. */
+    private static boolean isRtDetr(OnnxSignature graph) {
+        if (!graph.says("head").isEmpty()) {
+            return graph.says("head").matches(RT_DETR);
+        }
+        List<Integer> shape =
+                graph.outputs().isEmpty() ? List.of() : graph.outputs().get(0).shape();
+        int width = 4 + new MetadataNames(graph).byIndex(0).size();
+        if (shape.size() == 3 && width > 4 && graph.outputs().size() == 1) {
+            boolean inColumns = shape.get(1) == width;
+            boolean inRows = shape.get(2) == width;
+            if (inColumns != inRows && (inColumns || width != 6)) {
+                return inRows;
+            }
+        }
+        // "Ultralytics NAME model trained on PATH"
+        return graph.says("description").split(" trained on ", 2)[0].matches(RT_DETR);
     }
 
     @Override

@@ -42,7 +42,8 @@ public final class TransformersConfig {
                 fixedSize);
     }
 
-    private static List<Double> numbers(JsonNode array, List<Double> otherwise) {
+    /** The numbers of an array that has as many as are expected, or else those. */
+    public static List<Double> numbers(JsonNode array, List<Double> otherwise) {
         List<Double> numbers = new ArrayList<>();
         array.forEach(number -> numbers.add(number.asDouble()));
         return numbers.size() == otherwise.size() ? numbers : otherwise;

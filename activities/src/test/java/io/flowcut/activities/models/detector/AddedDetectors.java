@@ -22,14 +22,17 @@ import java.util.Optional;
 /** A model cache that detectors are added to and opened from, as the commands do it. */
 record AddedDetectors(ModelCache cache) {
     ModelCard add(Object source, List<String> classes) {
+        return added(source, classes).card();
+    }
+
+    ModelAdder.Added added(Object source, List<String> classes) {
         ModelAdder adder = new ModelAdder(
                 cache,
                 new DiskFiles(false),
                 new ModelTrial("cpu", new FlowConfig("dis", 1, 256), new FeaturesConfig("motion", "64x96")),
                 new HubModels(() -> new HuggingFaceHub(HubOptions.of(System.getenv())), "main", Progress.NONE));
         return adder.add(new ModelAdder.Request(
-                        source.toString(), Optional.empty(), Optional.empty(), Optional.empty(), classes, false, false))
-                .card();
+                source.toString(), Optional.empty(), Optional.empty(), Optional.empty(), classes, false, false));
     }
 
     List<FrameObject> detect(ModelCard card, RgbImage image) {

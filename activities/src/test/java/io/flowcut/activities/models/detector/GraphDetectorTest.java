@@ -16,6 +16,7 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.install.ModelAdder;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.FloatBuffer;
@@ -31,6 +32,9 @@ import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Graphs whose outputs are written out here: layouts that no package exports any more, and files that are wrong. */
 class GraphDetectorTest {
@@ -116,6 +120,99 @@ class GraphDetectorTest {
         table("output0", 1, 0.5f, 0.25f, 0.5f, 0.5f, 0.1f, 0.7f);
 
         found(detectors.add(file(), NONE)).containsExactly(tuple("dog", 70L, new Box(32, 0, 64, 32)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Detect, Ultralytics rtdetr-baseline model trained on /data/rtdetr/pets.yaml",
+        "'', Ultralytics YOLOv10n model trained on /data/rt-detr/pets.yaml"
+    })
+    void theWordRtDetrInAPathDoesNotChangeTheLayoutOfAYolo(String head, String description) {
+        yolo("{0: 'cat', 1: 'dog'}");
+        graph.metadata("head", head);
+        graph.metadata("description", description);
+        table("output0", 1, 10, 25, 30, 35, 0.9f, 1);
+
+        found(detectors.add(file(), NONE)).containsExactly(tuple("dog", 90L, new Box(20, 18, 40, 20)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, mine", "7, yolo-against-rtdetr"})
+    void theShapeOfAnOlderExportWinsOverTheNameOfItsModel(int rows, String name) {
+        yolo("{0: 'cat', 1: 'dog', 2: 'fox'}");
+        graph.metadata("description", "Ultralytics " + name + " model trained on pets.yaml");
+        if (rows == 1) {
+            table("output0", rows, 40 / 128f, 28 / 64f, 40 / 128f, 20 / 64f, 0, 0.7f, 0);
+        } else {
+            table("output0", rows, 20, 30, 20, 10, 0, 0.7f, 0);
+        }
+
+        found(detectors.add(file(), NONE)).containsExactly(tuple("dog", 70L, new Box(20, 18, 40, 20)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{2: \"0: 'x'\", 0: 'cat', 1: '7'}",
+                "{\"1\": \"7\", \"2\": \"0: 'x'\", \"0\": \"cat\"}",
+                "['cat', '7', \"0: 'x'\"]"
+            })
+    void theKeysOfTheNamesAreTheIndicesOfTheClasses(String names) {
+        yolo(names);
+        table("output0", 1, 10, 25, 30, 35, 0.9f, 0);
+
+        ModelCard card = detectors.add(file(), NONE);
+
+        assertThat(card.detector().orElseThrow().classes()).containsExactly("cat", "7", "0: 'x'");
+        found(card).containsExactly(tuple("cat", 90L, new Box(20, 18, 40, 20)));
+    }
+
+    @Test
+    void aCardOfAnEarlierReleaseThatListsTheNamesWithoutTheirKeysFindsTheRightClass() {
+        yolo("{1: 'dog', 0: 'cat'}");
+        table("output0", 1, 10, 25, 30, 35, 0.9f, 0);
+
+        found(detectors.add(file(), List.of("dog", "cat"))).containsExactly(tuple("cat", 90L, new Box(20, 18, 40, 20)));
+    }
+
+    private void rfDetr(float... logits) {
+        graph.floatInput("input", 1, 3, 64, 64);
+        table("dets", 1, 0.5f, 0.5f, 1, 1);
+        table("labels", 1, logits);
+    }
+
+    @Test
+    void anRfDetrWhoseFirstLogitIsUnusedIsRefusedUntilItsNamesSaySo() {
+        rfDetr(-9, -9, 0);
+
+        assertRefused(List.of("cat", "dog"), "--classes N/A,NAME");
+        found(detectors.add(file(), List.of("N/A", "cat", "dog")))
+                .containsExactly(tuple("dog", 50L, new Box(0, 0, 128, 64)));
+    }
+
+    @Test
+    void anRfDetrWithoutMetadataLeavesItsLastLogitUnusedAndSaysSo() {
+        rfDetr(-9, 0, -1);
+
+        ModelAdder.Added added = detectors.added(file(), List.of("cat", "dog"));
+
+        assertThat(added.finding().text()).contains("its last logit is taken as unused", "--classes N/A,NAME");
+        found(added.card()).containsExactly(tuple("dog", 50L, new Box(0, 0, 128, 64)));
+    }
+
+    /** The keys that are read of those which RF-DETR 1.13 writes. */
+    @Test
+    void aNewerRfDetrHasItsNamesAndItsNormalisationInTheMetadata() {
+        rfDetr(-9, -9, 0, -9);
+        graph.metadata("rfdetr_inference", """
+                {"schema_version":1,"means":[0.5,0.5,0.5],"stds":[0.2,0.2,0.2],"class_names":["cat","dog"],\
+                "class_id_to_name":{"1":"cat","2":"dog"},"num_classes":3}""");
+
+        ModelAdder.Added added = detectors.added(file(), NONE);
+
+        assertThat(added.finding().text()).endsWith("2 classes: cat, dog");
+        assertThat(added.card().input().std()).containsOnly(0.2);
+        found(added.card()).containsExactly(tuple("dog", 50L, new Box(0, 0, 128, 64)));
     }
 
     @Test
