@@ -1,11 +1,14 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.evaluation.mot.MotEvaluator;
+import io.flowcut.activities.evaluation.mot.MotOptions;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.worker.tracking.Evaluation;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -19,8 +22,8 @@ import picocli.CommandLine.Option;
             "Compute the tracking metrics HOTA, DetA, AssA, IDF1 and MOTA, as TrackEval does.",
             "",
             "Ground truth with boxes is scored by boxes, and ground truth with masks by masks. A box that matches a distractor"
-                    + " (confidence 0) does not count, nor does an unmatched mask that lies mostly in an ignore region. A sequence with a"
-                    + " seqinfo.ini follows MOTChallenge's rules: only its pedestrians count, and its classes say what a distractor is."
+                    + " (confidence 0) does not count, nor does an unmatched mask that lies mostly in an ignore region. A set with a"
+                    + " seqinfo.ini follows MOTChallenge's rules unless a labels.txt names other classes: only its pedestrians count, and its classes say what a distractor is."
         },
         footer = {
             "",
@@ -51,15 +54,40 @@ final class EvaluateMotCommand extends BaseCommand {
     @Option(
             names = "--class",
             paramLabel = "NAME",
-            description = "Score only the predicted tracks of this class; default: all.")
+            description =
+                    "Score only this class, in the predictions and in ground truth that has several; default: all.")
     private Optional<String> category = Optional.empty();
+
+    @Option(
+            names = "--gt-class",
+            paramLabel = "CLASS",
+            split = ",",
+            description =
+                    "The classes of the ground truth that are scored, by name or number; default: that of --class.")
+    private List<String> truthCategories = new ArrayList<>();
+
+    @Option(
+            names = "--gt-first-frame",
+            paramLabel = "0|1",
+            description =
+                    "The number that the ground truth's text gives the first frame; default: 0 if a file has that frame, else 1.")
+    private Optional<Integer> truthFirstFrame = Optional.empty();
+
+    @Option(names = "--pred-first-frame", paramLabel = "0|1", description = "The same for predictions in text.")
+    private Optional<Integer> predictedFirstFrame = Optional.empty();
 
     @Mixin
     private FiguresOutput figures;
 
     @Override
     public Integer call() {
-        MotEvaluator.Result result = new MotEvaluator(predicted, category).evaluate(truth, masks);
+        MotOptions options = new MotOptions(
+                masks,
+                category,
+                truthCategories,
+                checked("--gt-first-frame", truthFirstFrame),
+                checked("--pred-first-frame", predictedFirstFrame));
+        MotEvaluator.Result result = new MotEvaluator(predicted, options).evaluate(truth);
         Map<String, Number> combined = result.combined().metrics();
         Map<String, Map<String, Number>> sequences = new LinkedHashMap<>();
         result.sequences().forEach((name, scores) -> sequences.put(name, scores.metrics()));
@@ -79,6 +107,13 @@ final class EvaluateMotCommand extends BaseCommand {
         track(new Evaluation(
                 result.masks() ? "mots" : "mot", truth, Files.isRegularFile(labels) ? labels : predicted, metrics));
         return ExitCode.DONE;
+    }
+
+    private Optional<Integer> checked(String option, Optional<Integer> first) {
+        if (first.isPresent() && first.get() != 0 && first.get() != 1) {
+            throw misused(option + ": " + first.get() + " is neither 0 nor 1");
+        }
+        return first;
     }
 
     private void print(String kind, Map<String, Map<String, Number>> sequences, Map<String, Number> combined) {

@@ -97,6 +97,26 @@ class EvaluateDavisCommandTest extends CommandTest {
     }
 
     @Test
+    void endingsAreReadInAnyCase() throws IOException {
+        for (String file : List.of("00000.PNG", "00001.PNG", "00002.png", "00003.png")) {
+            write("root/Annotations/480p/a/" + file, 4, 1, 1, 0, 0);
+        }
+        for (String file : List.of("00000.png", "00001.Png", "00002.PNG", "00003.png")) {
+            write("pred/a/" + file, 4, 1, 1, 0, 0);
+        }
+        Files.createDirectories(folder.resolve("root/ImageSets/2016"));
+        Files.writeString(folder.resolve("root/ImageSets/2016/val.TXT"), "a\n");
+        String json = path("figures.json");
+
+        assertThat(evaluate("root", "--json", json)).as(err.toString()).isZero();
+        assertThat(figures().get("J-Mean").asDouble()).isEqualTo(1);
+        assertThat(evaluate("root", "--year", "2016", "--sheet", path("worst.png"), "--json", json))
+                .as(err.toString())
+                .isZero();
+        assertThat(figures().at("/first/J-Mean").asDouble()).isEqualTo(1);
+    }
+
+    @Test
     void whatIsMissingOrDoesNotFitIsRefusedInOneLine() throws IOException {
         write("gt/a/00000.png", 2, 1, 0);
         assertThat(evaluate("gt")).isEqualTo(ExitCode.FAILED);

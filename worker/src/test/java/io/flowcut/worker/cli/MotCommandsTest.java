@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -99,12 +101,9 @@ class MotCommandsTest extends CommandTest {
         assertThat(evaluate("mots", "out").get("HOTA").asDouble()).isEqualTo(1);
         assertThat(evaluate("mot", "out").get("HOTA").asDouble()).isEqualTo(1);
         for (String predicted : List.of("out", "mot")) {
-            assertThat(evaluate("mot", predicted, "--class", "dog")
-                            .get("CLR_Re")
-                            .asDouble())
-                    .isEqualTo(0.5);
+            assertPerfect(1, "mot", predicted, "--class", "dog");
         }
-        assertThat(refusal("mot", "out", "--class", "cat")).contains("no track has the class cat");
+        assertThat(refusal("mot", "out", "--class", "cat", "--gt-class", "dog")).contains("no track has the class cat");
 
         succeed("export", path("out"), "--format", "mot", "--no-classes", "--out", path("mot"));
         assertThat(folder.resolve("mot/classes.names")).doesNotExist();
@@ -151,6 +150,138 @@ class MotCommandsTest extends CommandTest {
         assertThat(plain.get("HOTA").asDouble()).isEqualTo(Math.sqrt(0.5), within(1e-12));
         assertThat(err.toString()).contains("1 of 2 sequences were scored");
         assertThat(evaluate("benchmark", "found").get("CLR_Pr").asDouble()).isEqualTo(0.5);
+    }
+
+    /** Rows of an object that never overlaps its box of another frame; {@code at} is where its first row stands in its course. */
+    private static String rows(int id, int category, int firstFrame, int at, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> (firstFrame + i) + "," + id + "," + (1 + 20 * (at + i)) + "," + (20 * id) + ",10,10,1,"
+                        + category + ",1\n")
+                .collect(Collectors.joining());
+    }
+
+    private void assertPerfect(int objects, String truth, String predicted, String... more) throws IOException {
+        err.getBuffer().setLength(0);
+        JsonNode metrics = evaluate(truth, predicted, more);
+        assertThat(metrics.get("HOTA").asDouble()).isEqualTo(1);
+        assertThat(metrics.get("GT_IDs").asInt()).isEqualTo(objects);
+    }
+
+    @Test
+    void aClassIsChosenOnBothSidesByTheListOfEachSequence() throws IOException {
+        text("gt/a/gt/gt.txt", rows(1, 1, 1, 0, 3) + rows(2, 2, 1, 0, 3));
+        text("gt/a/gt/labels.txt", "car\nbus\n");
+        text("gt/b/gt/gt.txt", rows(1, 2, 1, 0, 3) + rows(2, 1, 1, 0, 3));
+        text("gt/b/gt/labels.txt", "bus\nCar\n");
+        for (String name : List.of("a", "b")) {
+            text("found/" + name + ".txt", rows(1, 3, 1, 0, 3) + rows(2, 1, 1, 0, 3));
+            text("cars/" + name + ".txt", rows(1, -1, 1, 0, 3));
+        }
+        text("found/classes.names", "coach\nvan\ncar\n");
+
+        assertPerfect(2, "gt", "found", "--class", "car");
+        assertThat(err.toString()).contains("6 rows of other classes are left out");
+        assertThat(refusal("gt", "found", "--class", "coach")).contains("no class is called coach", "--gt-class");
+        assertPerfect(2, "gt", "found", "--class", "coach", "--gt-class", "bus");
+        assertThat(refusal("gt", "cars", "--class", "car")).contains("no track has the class car", "--gt-class");
+        assertPerfect(2, "gt", "cars", "--gt-class", "car");
+        assertThat(refusal("gt", "cars", "--gt-class", "tram")).contains("no object has the class tram");
+
+        text("gt/a/seqinfo.ini", "[Sequence]\nseqLength=3\n");
+        assertPerfect(4, "gt", "found");
+        assertPerfect(2, "gt", "found", "--class", "coach", "--gt-class", "bus");
+    }
+
+    @Test
+    void groundTruthWithoutNamesIsOfTheWantedClassUnlessItHasSeveral() throws IOException {
+        text("one/a.txt", rows(1, 1, 1, 0, 3));
+        text("two/a.txt", rows(1, 1, 1, 0, 3) + rows(2, 3, 1, 0, 3));
+        text("found/a.txt", rows(1, 2, 1, 0, 3) + rows(2, 1, 1, 0, 3));
+        text("found/classes.names", "weed\nfish\n");
+
+        assertPerfect(1, "one", "found", "--class", "fish");
+        assertThat(refusal("two", "found", "--class", "fish")).contains("--gt-class: 1, 3");
+        assertPerfect(1, "two", "found", "--class", "fish", "--gt-class", "1");
+    }
+
+    @Test
+    void theCarsOfMotsAreScoredAgainstItsCars() throws IOException {
+        String masks = "1 1001 1 6 8 " + box(0, 0, 2, 2).compressed() + "\n1 2001 2 6 8 "
+                + box(4, 0, 2, 2).compressed() + "\n";
+        text("gt/a/gt/gt.txt", masks);
+        text("found/a.txt", masks);
+
+        assertPerfect(2, "gt", "found");
+        assertPerfect(1, "gt", "found", "--class", "person");
+        text("gt/a/seqinfo.ini", "[Sequence]\nseqLength=1\n");
+        assertPerfect(1, "gt", "found");
+        assertPerfect(1, "gt", "found", "--class", "car");
+    }
+
+    @Test
+    void framesCountFromZeroInAllSequencesOfASideIfOneHasThatFrame() throws IOException {
+        text("zero/a.txt", rows(1, 1, 0, 0, 4));
+        text("zero/b.txt", rows(1, 1, 2, 2, 2));
+        text("one/a.txt", rows(1, 1, 1, 0, 4));
+        text("one/b.txt", rows(1, 1, 3, 2, 2));
+
+        assertPerfect(2, "zero", "one");
+        assertThat(err.toString())
+                .contains(
+                        "ground truth is MOTChallenge text with frames from 0",
+                        "predictions are text with frames from 1");
+        assertPerfect(2, "one", "zero");
+        assertPerfect(2, "zero", "zero");
+        text("part/b.txt", rows(1, 1, 3, 2, 2));
+        assertPerfect(1, "zero", "part");
+        assertThat(refusal("zero", "one", "--gt-first-frame", "1")).contains("has a frame 0");
+    }
+
+    @Test
+    void aSideThatMayCountFromZeroOrOneIsRefusedWithTheOptionThatDecides() throws IOException {
+        text("whole/a.txt", rows(1, 1, 0, 0, 4));
+        text("late/a.txt", rows(1, 1, 1, 1, 3));
+
+        assertThat(refusal("whole", "late")).contains("a.txt", "--pred-first-frame 0 or --pred-first-frame 1");
+        assertThat(evaluate("whole", "late", "--pred-first-frame", "0")
+                        .get("CLR_Re")
+                        .asDouble())
+                .isEqualTo(0.75);
+        assertThat(evaluate("whole", "late", "--pred-first-frame", "1")
+                        .get("CLR_Re")
+                        .asDouble())
+                .isZero();
+        assertThat(refusal("late", "whole")).contains("--gt-first-frame 0 or --gt-first-frame 1");
+        assertThat(evaluate("late", "whole", "--gt-first-frame", "0")
+                        .get("CLR_Re")
+                        .asDouble())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void textThatCountsFromZeroIsScoredAgainstMasks() throws IOException {
+        StringBuilder rows = new StringBuilder();
+        for (int frame = 0; frame < 2; frame++) {
+            byte[] labels = new byte[WIDTH * HEIGHT];
+            labels[1000 + frame] = 1;
+            byte[] png = new PalettePng().encode(new LabelMap(WIDTH, HEIGHT, labels));
+            OutputFolder.of(folder).write("gt/a/0000" + frame + ".png", png);
+            Rle mask = Rle.full(1, 1).placed((1000 + frame) % WIDTH, 1000 / WIDTH, WIDTH, HEIGHT);
+            rows.append(frame + " 1 2 " + HEIGHT + " " + WIDTH + " " + mask.compressed() + "\n");
+        }
+        text("found/a.txt", rows.toString());
+
+        assertPerfect(1, "gt", "found");
+    }
+
+    @Test
+    void endingsAreReadInAnyCase() throws IOException {
+        for (String file : List.of("flat/a.txt", "flat/b.TXT", "nested/a/gt/gt.TXT", "nested/b/gt/gt.txt")) {
+            text(file, rows(1, 1, 1, 0, 3));
+        }
+
+        assertPerfect(2, "flat", "nested");
+        assertPerfect(2, "nested", "flat");
     }
 
     @Test

@@ -62,13 +62,14 @@ public final class DatasetOpener {
                         Stream.of(LABELS, "instances.json"),
                         sets.flatMap(name -> Stream.of(name + ".json", name + "/instances.json")))
                 .map(folder::resolve)
+                .map(FrameFiles::inAnyCase)
                 .filter(Files::isRegularFile)
                 .findFirst();
     }
 
     /** The folder that the names of frames are relative to. */
     private static Optional<Path> pictures(Path file) {
-        String name = file.getFileName().toString().replaceFirst("\\.json$", "");
+        String name = file.getFileName().toString().replaceFirst("(?i)\\.json$", "");
         return Stream.of("JPEGImages", name + "/JPEGImages")
                 .map(file::resolveSibling)
                 .filter(Files::isDirectory)

@@ -101,7 +101,7 @@ public record DavisFolders(Path masks, Optional<Path> pictures, List<String> seq
         List<String> names = new ArrayList<>();
         for (String set : sets) {
             years.stream()
-                    .map(year -> lists.resolve(year).resolve(set + ".txt"))
+                    .map(year -> FrameFiles.inAnyCase(lists.resolve(year).resolve(set + ".txt")))
                     .filter(Files::isRegularFile)
                     .findFirst()
                     .ifPresent(list -> names.addAll(requireSome(list, lines(list))));

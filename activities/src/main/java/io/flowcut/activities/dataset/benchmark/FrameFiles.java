@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReader;
 import javax.imageio.stream.ImageInputStream;
@@ -82,6 +84,25 @@ public final class FrameFiles {
             throw badInput(folder.toString(), "the folder cannot be read: " + e.getMessage());
         }
         return files;
+    }
+
+    /** Finds the PNG of a frame in a folder, whatever the case of its ending. Where there is none, it gives the usual name. */
+    public static Function<String, Path> maskOf(Path folder) {
+        Map<String, Path> masks = of(folder, MASKS);
+        return frame -> masks.getOrDefault(frame, folder.resolve(frame + ".png"));
+    }
+
+    /** The file of this name in any case, such as gt.TXT for gt.txt; the path itself where there is none. */
+    public static Path inAnyCase(Path file) {
+        Path folder = file.toAbsolutePath().resolveSibling("");
+        String[] names = Files.exists(file) ? null : folder.toFile().list();
+        return Stream.ofNullable(names)
+                .flatMap(Stream::of)
+                .filter(String.valueOf(file.getFileName())::equalsIgnoreCase)
+                .sorted()
+                .findFirst()
+                .map(file::resolveSibling)
+                .orElse(file);
     }
 
     private static Path first(Path one, Path other) {

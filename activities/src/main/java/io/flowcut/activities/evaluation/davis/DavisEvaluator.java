@@ -3,6 +3,7 @@ package io.flowcut.activities.evaluation.davis;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.dataset.PalettePng;
+import io.flowcut.activities.dataset.benchmark.FrameFiles;
 import io.flowcut.activities.dataset.benchmark.MaskFolder;
 import io.flowcut.activities.mask.LabelMap;
 import io.flowcut.workflows.error.FlowCutException;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -72,6 +74,8 @@ public final class DavisEvaluator {
     private DavisResult.Sequence evaluate(Truth sequence, Path folder) {
         MaskFolder masks = new MaskFolder(sequence.folder());
         List<Path> files = List.copyOf(masks.files().values());
+        List<String> names = List.copyOf(masks.files().keySet());
+        Function<String, Path> found = FrameFiles.maskOf(folder);
         int objects = highest(masks.read(files.get(0)), LabelMap.VOID - 1);
         int skipped = task == Task.SEMI_SUPERVISED ? 1 : 0;
         int counted = files.size() - 2 * skipped;
@@ -80,10 +84,7 @@ public final class DavisEvaluator {
         }
         List<Frame> frames = IntStream.range(skipped, files.size() - skipped)
                 .parallel()
-                .mapToObj(i -> compare(
-                        masks.read(files.get(i)),
-                        objects,
-                        folder.resolve(files.get(i).getFileName())))
+                .mapToObj(i -> compare(masks.read(files.get(i)), objects, found.apply(names.get(i))))
                 .toList();
         Frame first = frames.get(0);
         if (frames.stream().anyMatch(frame -> frame.width() != first.width() || frame.height() != first.height())) {

@@ -2,12 +2,14 @@ package io.flowcut.activities.evaluation.davis;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.dataset.benchmark.FrameFiles;
 import io.flowcut.activities.dataset.benchmark.MaskFolder;
 import io.flowcut.activities.evaluation.davis.DavisResult.Subject;
 import io.flowcut.activities.mask.LabelMap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Scores tracks as the benchmark of DAVIS 2016 does (F. Perazzi et al., CVPR 2016): whatever the truth labels is one
@@ -67,8 +69,9 @@ public final class SingleObjectEvaluator {
             throw badInput(truth.toString(), files.size() + " frames, of which the first and the last do not count");
         }
         List<Map.Entry<String, Path>> counted = List.copyOf(files.entrySet()).subList(1, files.size() - 1);
+        Function<String, Path> foundMask = FrameFiles.maskOf(found);
         List<Frame> frames = counted.parallelStream()
-                .map(file -> compare(asOne(masks.read(file.getValue())), found.resolve(file.getKey() + ".png")))
+                .map(file -> compare(asOne(masks.read(file.getValue())), foundMask.apply(file.getKey())))
                 .toList();
         List<FrameScores> tracks = frames.stream().map(Frame::tracks).toList();
         int highest = tracks.stream().mapToInt(FrameScores::found).max().orElse(0);

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -54,18 +55,18 @@ public final class WorstFrames {
     }
 
     private static void draw(PictureSheet sheet, Cell cell, DavisFolders truth, Path found) {
-        String file = cell.sequence() + "/" + cell.frame() + ".png";
+        Function<Path, Path> file =
+                root -> FrameFiles.maskOf(root.resolve(cell.sequence())).apply(cell.frame());
         PalettePng png = new PalettePng();
-        LabelMap object =
-                SingleObjectEvaluator.asOne(new MaskFolder(truth.masks().resolve(cell.sequence()))
-                        .read(truth.masks().resolve(file)));
+        LabelMap object = SingleObjectEvaluator.asOne(
+                new MaskFolder(truth.masks().resolve(cell.sequence())).read(file.apply(truth.masks())));
         MaskOverlay overlay = new MaskOverlay(picture(
                 truth.pictures()
                         .flatMap(folder -> Optional.ofNullable(
                                 FrameFiles.of(folder.resolve(cell.sequence())).get(cell.frame()))),
                 object.width(),
                 object.height()));
-        png.read(found.resolve(file)).objects().forEach(overlay::add);
+        png.read(file.apply(found)).objects().forEach(overlay::add);
         sheet.add(
                 overlay.paint(object.labels()),
                 String.format(Locale.ROOT, "%s %s, J %.3f", cell.sequence(), cell.frame(), cell.region()));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An object in one frame, of the ground truth or of a prediction.
  *
- * @param category the name of its class; null where there is none
+ * @param category the name of its class, or its number in a text file; null where there is none
  * @param ignored whether it is marked as not to be scored: a box with the confidence 0, or an ignore region
  */
 record MotDetection(

@@ -2,7 +2,6 @@ package io.flowcut.activities.evaluation.mot;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.dataset.Coverage;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.LabelRun;
@@ -10,11 +9,12 @@ import io.flowcut.activities.dataset.benchmark.DatasetOpener;
 import io.flowcut.activities.dataset.benchmark.DatasetPart;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.dataset.export.MotExport;
 import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.activities.storage.Location;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,14 +22,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /** Scores predicted tracks against the ground truth, a sequence at a time. Ground truth with masks is scored by masks. Good for one call. */
 public final class MotEvaluator {
     private final Path predicted;
-    private final Optional<String> category;
+    private final MotOptions options;
     private final Map<String, Path> texts;
     private final Optional<LabelledDataset> dataset;
     private final Set<String> notes = new LinkedHashSet<>();
@@ -42,13 +44,10 @@ public final class MotEvaluator {
         }
     }
 
-    /**
-     * @param predicted an output of {@code flowcut label} or another dataset with masks, or MOTChallenge or MOTS text
-     * @param category the name of the only class whose predicted tracks count; empty for all
-     */
-    public MotEvaluator(Path predicted, Optional<String> category) {
+    /** @param predicted an output of {@code flowcut label} or another dataset with masks, or MOTChallenge or MOTS text */
+    public MotEvaluator(Path predicted, MotOptions options) {
         this.predicted = predicted;
-        this.category = category;
+        this.options = options;
         texts = DatasetOpener.isLabels(predicted) ? Map.of() : MotFolders.texts(predicted);
         dataset = texts.isEmpty() ? Optional.of(open(predicted)) : Optional.empty();
     }
@@ -68,70 +67,142 @@ public final class MotEvaluator {
                 run.map(LabelRun::byId).orElse(Map.of()));
     }
 
-    /**
-     * @param masksWanted whether masks are scored where the ground truth has boxes too
-     * @throws FlowCutException of type BadInput when a file is malformed, or the two sides do not fit each other
-     */
-    public Result evaluate(Path groundTruth, boolean masksWanted) {
-        Map<String, Path> sequences = MotFolders.truth(groundTruth, masksWanted);
-        List<String> names = dataset.map(
-                        all -> all.videos().stream().map(LabelledVideo::name).toList())
-                .orElse(List.copyOf(texts.keySet()));
+    /** @throws FlowCutException of type BadInput when a file is malformed, the two sides do not fit each other, or they fit in two ways */
+    public Result evaluate(Path groundTruth) {
+        Map<String, Path> files = MotFolders.truth(groundTruth, options.masks());
+        Map<String, String> partners = partners(files.keySet());
+        Map<String, Sequence> truths = readTruth(only(files, partners.keySet()::contains));
+        Map<String, Sequence> found = MotText.read(only(texts, partners::containsValue));
+        boolean masks = hasMasks(truths.values());
+        boolean info = truths.values().stream().map(Sequence::source).anyMatch(MotFolders::hasInfo);
+        ScoredClasses classes = new ScoredClasses(groundTruth, truths.values(), masks, info, options);
+
+        List<FirstFrames.Texts> pairs = new ArrayList<>();
+        truths.forEach((name, truth) -> {
+            Sequence other = found.get(partners.get(name));
+            if (other != null && truth.text() && truth.frames().length > 0 && other.frames().length > 0) {
+                pairs.add(new FirstFrames.Texts(truth, other));
+            }
+        });
+        FirstFrames first = FirstFrames.decide(
+                firstFrame(groundTruth, files, truths, options.truthFirstFrame(), FirstFrames.TRUTH_OPTION)
+                        .or(() -> info ? Optional.of(1) : Optional.empty()),
+                firstFrame(predicted, texts, found, options.predictedFirstFrame(), FirstFrames.PREDICTED_OPTION),
+                pairs);
+        describe(truths.values(), masks, first, classes);
+
         Map<String, MotScores> scores = new LinkedHashMap<>();
-        boolean masks = masksWanted;
-        for (Map.Entry<String, Path> entry : sequences.entrySet()) {
-            int index = sequences.size() == 1 && names.size() == 1 ? 0 : names.indexOf(entry.getKey());
-            if (index < 0) {
-                continue;
-            }
-            Path file = entry.getValue();
-            Sequence truth = Files.isDirectory(file) ? Sequence.ofMasks(file) : Sequence.ofText(file, List.of());
-            masks |= scores.isEmpty() && truth.masks();
-            if (truth.frames().length > 0 && truth.masks() != masks) {
-                throw badInput(
-                        file.toString(),
-                        masks
-                                ? "has boxes, but no masks to score by"
-                                : "has masks, but the sequences before it have boxes");
-            }
-            Preprocessing rules = new Preprocessing(entry.getKey(), masks, MotFolders.isOfBenchmark(file));
-            scores.put(
-                    entry.getKey(), MotScores.of(overlaps(truth, predictions(names.get(index), index, masks), rules)));
-        }
-        if (scores.isEmpty()) {
+        truths.forEach((name, truth) -> {
+            String partner = Objects.requireNonNull(partners.get(name));
+            Sequence tracks = dataset.isPresent()
+                    ? tracks(dataset.get(), partner, masks)
+                    : Objects.requireNonNull(found.get(partner));
+            Preprocessing rules = new Preprocessing(name, masks, classes.benchmark(), classes.in(truth));
+            requireFit(truth, tracks, rules);
+            Predicate<MotDetection> wanted = wanted(truth, tracks, classes);
+            IntUnaryOperator place = places(truth, tracks, first);
+            Overlaps overlaps = new Overlaps();
+            frames(truth, tracks, first, info).forEach(frame -> {
+                List<MotDetection> inFrame = tracks.detections().apply(place.applyAsInt(frame)).stream()
+                        .filter(one -> !(one.ignored() && tracks.masks()))
+                        .filter(wanted)
+                        .toList();
+                categorySeen |= !inFrame.isEmpty();
+                rules.add(truth.detections().apply(frame), inFrame, overlaps);
+            });
+            scores.put(name, MotScores.of(overlaps));
+        });
+        if (options.category().isPresent() && !categorySeen) {
             throw badInput(
                     predicted.toString(),
-                    "has none of the ground truth's sequences, such as "
-                            + sequences.keySet().iterator().next());
+                    "no track has the class " + options.category().get()
+                            + "; --gt-class without --class scores all tracks against a class");
         }
-        if (category.isPresent() && !categorySeen) {
-            throw badInput(predicted.toString(), "no track has the class " + category.get());
-        }
-        if (scores.size() < sequences.size()) {
-            notes.add(scores.size() + " of " + sequences.size()
-                    + " sequences were scored; the others have no predictions");
+        if (scores.size() < files.size()) {
+            notes.add(scores.size() + " of " + files.size() + " sequences were scored; the others have no predictions");
         }
         return new Result(masks, scores, List.copyOf(notes));
     }
 
-    private Sequence predictions(String name, int index, boolean masks) {
-        if (dataset.isEmpty()) {
-            Path file = Objects.requireNonNull(texts.get(name));
-            Path classes = file.resolveSibling(MotExport.NAMES);
-            return Sequence.ofText(
-                    file,
-                    category.isPresent() && Files.isRegularFile(classes)
-                            ? ClassFile.names(new DiskFiles(false), classes.toString())
-                            : List.of());
+    /** For each sequence of the ground truth that has predictions, their name. A single one on both sides may have any. */
+    private Map<String, String> partners(Set<String> sequences) {
+        List<String> names = dataset.map(
+                        all -> all.videos().stream().map(LabelledVideo::name).toList())
+                .orElse(List.copyOf(texts.keySet()));
+        String first = sequences.iterator().next();
+        if (sequences.size() == 1 && names.size() == 1) {
+            return Map.of(first, names.get(0));
         }
-        LabelledVideo video = dataset.get().videos().get(index);
-        if (!dataset.get().coverage(video).equals(Coverage.all(video.frames()))) {
-            notes.add("objects in frames or regions that were not labelled count as missed");
+        Map<String, String> partners = new TreeMap<>();
+        names.stream().filter(sequences::contains).forEach(name -> partners.put(name, name));
+        if (partners.isEmpty()) {
+            throw badInput(predicted.toString(), "has none of the ground truth's sequences, such as " + first);
         }
-        return Sequence.ofTracks(predicted, dataset.get(), video, masks);
+        return partners;
     }
 
-    private Overlaps overlaps(Sequence truth, Sequence found, Preprocessing rules) {
+    private static Map<String, Path> only(Map<String, Path> files, Predicate<String> names) {
+        Map<String, Path> some = new TreeMap<>(files);
+        some.keySet().removeIf(names.negate());
+        return some;
+    }
+
+    private static Map<String, Sequence> readTruth(Map<String, Path> files) {
+        if (files.values().stream().noneMatch(Files::isDirectory)) {
+            return MotText.read(files);
+        }
+        Map<String, Sequence> sequences = new TreeMap<>();
+        files.forEach((name, folder) -> sequences.put(name, Sequence.ofMasks(folder)));
+        return sequences;
+    }
+
+    private boolean hasMasks(Collection<Sequence> truths) {
+        boolean masks = options.masks() || truths.stream().anyMatch(Sequence::masks);
+        for (Sequence truth : truths) {
+            if (masks && !truth.masks() && truth.frames().length > 0) {
+                throw badInput(truth.source().toString(), "has boxes, but no masks to score by");
+            }
+        }
+        return masks;
+    }
+
+    /** The files that are not scored tell it too, so that a sequence has the same metrics alone and in its set. */
+    private static Optional<Integer> firstFrame(
+            Path side, Map<String, Path> files, Map<String, Sequence> scored, Optional<Integer> given, String option) {
+        if (scored.values().stream().noneMatch(Sequence::text)) {
+            if (given.isPresent()) {
+                throw badInput(side.toString(), option + " is for MOTChallenge or MOTS text, which this is not");
+            }
+            return Optional.of(1);
+        }
+        boolean zero = scored.values().stream().anyMatch(one -> one.first() == 0)
+                || (given.isEmpty() && MotText.hasFrameZero(only(files, name -> !scored.containsKey(name))));
+        return FirstFrames.known(side, zero, given, option);
+    }
+
+    private void describe(Collection<Sequence> truths, boolean masks, FirstFrames first, ScoredClasses classes) {
+        if (truths.stream().anyMatch(Sequence::text)) {
+            notes.add("the ground truth is " + (masks ? "MOTS" : "MOTChallenge") + " text with frames from "
+                    + first.truth() + " (" + FirstFrames.TRUTH_OPTION + "); " + classes.description());
+        }
+        if (dataset.isEmpty()) {
+            notes.add("the predictions are text with frames from " + first.predicted() + " ("
+                    + FirstFrames.PREDICTED_OPTION + ")");
+        }
+    }
+
+    private Sequence tracks(LabelledDataset all, String name, boolean masks) {
+        LabelledVideo video = all.videos().stream()
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        if (!all.coverage(video).equals(Coverage.all(video.frames()))) {
+            notes.add("objects in frames or regions that were not labelled count as missed");
+        }
+        return Sequence.ofTracks(predicted, all, video, masks);
+    }
+
+    private static void requireFit(Sequence truth, Sequence found, Preprocessing rules) {
         if (rules.masks() && !found.masks() && found.frames().length > 0) {
             throw badInput(found.source().toString(), "has boxes, but the ground truth is scored by masks");
         }
@@ -140,40 +211,42 @@ public final class MotEvaluator {
                     found.source().toString(),
                     rules.sequence() + " has frames of " + found.size() + ", but its ground truth has " + truth.size());
         }
-        // TrackEval reads the pedestrians of a MOTS file alone.
-        boolean pedestrians = rules.benchmark() && found.text() && found.masks() && category.isEmpty();
-        IntUnaryOperator place = places(truth, found);
-        Overlaps overlaps = new Overlaps();
-        frames(truth, found, rules).forEach(frame -> {
-            List<MotDetection> tracks = found.detections().apply(place.applyAsInt(frame)).stream()
-                    .filter(one -> !(one.ignored() && found.masks()))
-                    .filter(one -> !pedestrians || Preprocessing.PEDESTRIAN.equals(one.category()))
-                    .filter(one -> category.isEmpty() || category.get().equals(one.category()))
-                    .toList();
-            categorySeen |= !tracks.isEmpty();
-            rules.add(truth.detections().apply(frame), tracks, overlaps);
-        });
-        return overlaps;
     }
 
-    /** A sequence of the benchmark is annotated to its end. Of any other text, nothing is known after its last line. */
-    private static IntStream frames(Sequence truth, Sequence found, Preprocessing rules) {
+    /** Which predictions count. */
+    private Predicate<MotDetection> wanted(Sequence truth, Sequence found, ScoredClasses classes) {
+        Optional<Set<String>> wanted = options.category()
+                .map(name -> found.text()
+                        ? classes.inPredictions(name, MotFolders.classes(found.source(), predicted), truth, found)
+                        : Set.of(name));
+        if (wanted.isEmpty() && classes.benchmark() && found.text() && found.masks()) {
+            // TrackEval reads one class of a MOTS file alone.
+            wanted = Optional.of(classes.inMots(truth));
+        }
+        return wanted.map(MotEvaluator::of).orElse(any -> true);
+    }
+
+    private static Predicate<MotDetection> of(Set<String> categories) {
+        return one -> one.category() != null && categories.contains(one.category());
+    }
+
+    /** A sequence with a seqinfo.ini is annotated to its end. Of any other text, nothing is known after its last line. */
+    private static IntStream frames(Sequence truth, Sequence found, FirstFrames first, boolean toTheEnd) {
         if (!truth.text()) {
             return IntStream.of(truth.frames());
         }
-        int shift = found.text() || truth.first() > 0 ? 0 : 1;
         return IntStream.concat(
                         IntStream.of(truth.frames()),
-                        IntStream.of(found.frames()).map(frame -> frame - shift))
-                .filter(frame -> rules.benchmark() || frame <= truth.last())
+                        IntStream.of(found.frames()).map(frame -> frame - first.shift()))
+                .filter(frame -> toTheEnd || frame <= truth.last())
                 .distinct()
                 .sorted();
     }
 
     /** The number of a ground-truth frame among the predictions. */
-    private static IntUnaryOperator places(Sequence truth, Sequence found) {
+    private static IntUnaryOperator places(Sequence truth, Sequence found, FirstFrames first) {
         if (truth.text()) {
-            return frame -> frame + (found.text() || truth.first() > 0 ? 0 : 1);
+            return frame -> frame + first.shift();
         }
         if (found.text()) {
             // Masks of some frames alone are named by their frames' numbers, from 0 unless all frames from 1 on have
@@ -183,8 +256,8 @@ public final class MotEvaluator {
             return numbered
                             && Integer.parseInt(names.get(names.size() - 1)) - Integer.parseInt(names.get(0))
                                     >= names.size()
-                    ? frame -> Integer.parseInt(names.get(frame - 1)) + 1
-                    : frame -> frame;
+                    ? frame -> Integer.parseInt(names.get(frame - 1)) + first.predicted()
+                    : frame -> frame + first.shift();
         }
         ToIntFunction<String> index = FrameNames.index(found.names());
         if (truth.names().stream().allMatch(name -> index.applyAsInt(name) < 0)) {

@@ -2,15 +2,18 @@ package io.flowcut.activities.evaluation.mot;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.dataset.benchmark.DavisFolders;
 import io.flowcut.activities.dataset.benchmark.FrameFiles;
 import io.flowcut.activities.dataset.benchmark.TrueClips;
+import io.flowcut.activities.dataset.export.MotExport;
 import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.activities.storage.Location;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -19,7 +22,7 @@ import java.util.stream.Stream;
 /** Finds the file or the folder of each sequence, by its name. */
 final class MotFolders {
     private static final String IN_SEQUENCE = "gt/gt.txt";
-    private static final String ENDING = ".txt";
+    private static final List<String> CLASS_LISTS = List.of(MotExport.NAMES, "labels.txt", "classes.txt", "obj.names");
 
     private MotFolders() {}
 
@@ -50,9 +53,9 @@ final class MotFolders {
             throw badInput(path.toString(), "no such file or folder");
         }
         return Stream.of(
-                        Stream.of(path).filter(file -> !Location.of(file).name().endsWith(".json")),
-                        Stream.of(path.resolve(IN_SEQUENCE)),
-                        entries(path).map(sequence -> sequence.resolve(IN_SEQUENCE)),
+                        Stream.of(path).filter(file -> !Location.of(file).name().matches("(?is).*\\.json")),
+                        Stream.of(inSequence(path)),
+                        entries(path).map(MotFolders::inSequence),
                         textsIn(path.resolve("gt")),
                         textsIn(path.resolve("instances_txt")),
                         textsIn(path.resolve("data")),
@@ -64,23 +67,47 @@ final class MotFolders {
                 .orElse(Map.of());
     }
 
-    /** Whether a file lies in a sequence of the benchmark, with the seqinfo.ini that TrackEval asks for. */
-    static boolean isOfBenchmark(Path file) {
+    /** Whether a file lies in a sequence with the seqinfo.ini that TrackEval asks for. */
+    static boolean hasInfo(Path file) {
         return Files.isRegularFile(file)
-                && Files.isRegularFile(
-                        file.toAbsolutePath().resolveSibling("../seqinfo.ini").normalize());
+                && Files.isRegularFile(FrameFiles.inAnyCase(
+                        file.toAbsolutePath().resolveSibling("../seqinfo.ini").normalize()));
+    }
+
+    /** The class list beside a sequence's file, or above it in the folder that the user named; empty where there is none. */
+    static List<String> classes(Path file, Path root) {
+        Path beside = file.toAbsolutePath().normalize().resolveSibling("");
+        Path top = root.toAbsolutePath().normalize();
+        return Stream.iterate(
+                        beside,
+                        folder -> folder != null && (folder.equals(beside) || folder.startsWith(top)),
+                        Path::getParent)
+                .flatMap(folder -> CLASS_LISTS.stream().map(folder::resolve))
+                .map(FrameFiles::inAnyCase)
+                .filter(list -> Files.isRegularFile(list) && list.toFile().length() > 0)
+                .findFirst()
+                .map(list -> ClassFile.names(new DiskFiles(false), list.toString()))
+                .orElse(List.of());
+    }
+
+    private static Path inSequence(Path folder) {
+        return FrameFiles.inAnyCase(folder.resolve(IN_SEQUENCE));
     }
 
     private static String name(Path file) {
         Location place = Location.of(file);
-        return file.toAbsolutePath().normalize().endsWith(IN_SEQUENCE)
+        return file.toAbsolutePath()
+                        .normalize()
+                        .toString()
+                        .toLowerCase(Locale.ROOT)
+                        .endsWith("/" + IN_SEQUENCE)
                 ? place.parent().parent().name()
                 : Location.stem(place.name());
     }
 
     private static Stream<Path> textsIn(Path folder) {
         return entries(folder)
-                .filter(file -> file.toString().endsWith(ENDING)
+                .filter(file -> Location.of(file).name().matches("(?is).*\\.txt")
                         && !Location.of(file).name().matches("(?i)(labels|classes|readme|license)\\.txt"));
     }
 

@@ -1,27 +1,35 @@
 package io.flowcut.activities.evaluation.mot;
 
+import io.flowcut.activities.dataset.labels.MotLabels;
 import io.flowcut.activities.evaluation.mot.Overlaps.Overlap;
 import io.flowcut.activities.evaluation.mot.Overlaps.Pair;
 import io.flowcut.activities.mask.Rle;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Takes out of a frame what is not scored: distractors with the boxes that match them, and unmatched masks that lie mostly in an ignore region.
  *
- * @param benchmark whether the classes of MOTChallenge and MOTS apply, as in TrackEval: pedestrians alone are scored, and only some classes are
- *     distractors. Without them, every box with the confidence 0 is one
+ * @param benchmark whether the classes of MOTChallenge say what a distractor is, as in TrackEval. Without them, every box with the
+ *     confidence 0 is one
+ * @param scored the numbers of the ground truth's classes that count; empty for all
  */
-record Preprocessing(String sequence, boolean masks, boolean benchmark) {
-    static final String PEDESTRIAN = "pedestrian";
+record Preprocessing(String sequence, boolean masks, boolean benchmark, Optional<Set<String>> scored) {
+    private static final Set<String> DISTRACTORS = Stream.of(
+                    "person on vehicle", "static person", "distractor", "reflection")
+            .map(Preprocessing::number)
+            .collect(Collectors.toUnmodifiableSet());
+    private static final String DISTRACTOR_OF_MOT20 = number("non motorized vehicle");
 
-    private static final Set<String> DISTRACTORS =
-            Set.of("person on vehicle", "static person", "distractor", "reflection");
-    private static final String DISTRACTOR_OF_MOT20 = "non motorized vehicle";
+    private static String number(String name) {
+        return Integer.toString(MotLabels.CLASSES.indexOf(name) + 1);
+    }
 
     void add(List<MotDetection> truth, List<MotDetection> predicted, Overlaps sequence) {
         List<MotDetection> candidates =
@@ -44,13 +52,12 @@ record Preprocessing(String sequence, boolean masks, boolean benchmark) {
             excused.set((int) match.pair().track(), distracts(candidates.get((int)
                     match.pair().object())));
         }
-        List<Overlap> scored = new ArrayList<>();
+        List<Overlap> kept = new ArrayList<>();
         for (Overlap one : overlaps) {
             MotDetection object = candidates.get((int) one.pair().object());
             int track = (int) one.pair().track();
             if (counts(object) && !excused.get(track)) {
-                scored.add(
-                        new Overlap(new Pair(object.id(), predicted.get(track).id()), one.iou()));
+                kept.add(new Overlap(new Pair(object.id(), predicted.get(track).id()), one.iou()));
             }
         }
         sequence.add(
@@ -59,20 +66,26 @@ record Preprocessing(String sequence, boolean masks, boolean benchmark) {
                         .filter(j -> !excused.get(j))
                         .mapToObj(j -> predicted.get(j).id())
                         .toList(),
-                scored);
+                kept);
     }
 
     /** MOT15 has no classes. */
     private boolean counts(MotDetection object) {
-        return !object.ignored() && (!benchmark || object.category() == null || PEDESTRIAN.equals(object.category()));
+        return !object.ignored()
+                && (object.category() == null
+                        || scored.isEmpty()
+                        || scored.get().contains(object.category()));
     }
 
     private boolean distracts(MotDetection object) {
         if (!benchmark) {
             return object.ignored();
         }
-        String category = Objects.requireNonNullElse(object.category(), PEDESTRIAN);
-        return DISTRACTORS.contains(category) || (sequence.startsWith("MOT20") && category.equals(DISTRACTOR_OF_MOT20));
+        String category = object.category();
+        return category != null
+                && !counts(object)
+                && (DISTRACTORS.contains(category)
+                        || (sequence.startsWith("MOT20") && category.equals(DISTRACTOR_OF_MOT20)));
     }
 
     private static BitSet inIgnoreRegion(List<MotDetection> truth, List<MotDetection> predicted) {

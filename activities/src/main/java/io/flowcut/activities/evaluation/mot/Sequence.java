@@ -7,9 +7,6 @@ import io.flowcut.activities.dataset.benchmark.LabelledDataset;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.dataset.benchmark.MaskFolder;
-import io.flowcut.activities.dataset.labels.Label;
-import io.flowcut.activities.dataset.labels.MotLabels;
-import io.flowcut.activities.dataset.labels.Shape;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.Box;
@@ -21,13 +18,8 @@ import io.flowcut.activities.storage.Location;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param frames the numbers of the frames that it tells of, ascending; the first frame of a video is 1, unless a text file has a 0
  * @param detections those of a frame, by its number; none for an unknown one
  * @param names the names of the frames from the first on, without endings; empty for a text file
+ * @param categories how many rows of a text file have each class number, without those that are ignored
  * @param size null where nothing tells it
  * @param text whether it is a text file, whose frames without objects have no line
  */
@@ -46,69 +39,10 @@ record Sequence(
         int[] frames,
         IntFunction<List<MotDetection>> detections,
         List<String> names,
+        Map<String, Integer> categories,
         @Nullable FrameSize size,
         boolean masks,
         boolean text) {
-    /** @param classes the names of class numbers; empty for those of the benchmarks */
-    static Sequence ofText(Path file, List<String> classes) {
-        SortedMap<Integer, List<MotDetection>> frames = new TreeMap<>();
-        Set<FrameSize> sizes = new HashSet<>();
-        Set<Boolean> masks = new HashSet<>();
-        new MotLabels(Map.of(file.toString(), file), classes).read(label -> {
-            Label.Image image = label.image();
-            Long id = label.identity();
-            if (id == null || image.normalised()) {
-                throw badInput(
-                        file.toString(),
-                        id == null
-                                ? "frame " + image.frame() + " has a box without an identity; expected tracks"
-                                : "the coordinates are normalised; expected pixels");
-            }
-            boolean ignored = label.shape().kind() == Shape.Kind.IGNORED;
-            Rle mask = label.shape().mask();
-            double[] box = label.shape().bounds();
-            List<MotDetection> inFrame = frames.computeIfAbsent(image.frame(), frame -> new ArrayList<>());
-            if (!ignored
-                    && inFrame.stream()
-                            .anyMatch(other -> !other.ignored()
-                                    && other.id() == id
-                                    && (mask == null || Objects.equals(other.category(), label.category())))) {
-                throw badInput(file.toString(), "frame " + image.frame() + " has the identity " + id + " twice");
-            }
-            inFrame.add(
-                    mask == null
-                            ? new MotDetection(
-                                    id,
-                                    label.category(),
-                                    ignored,
-                                    box[0],
-                                    box[1],
-                                    box[2] - box[0],
-                                    box[3] - box[1],
-                                    null)
-                            : MotDetection.of(id, label.category(), ignored, mask));
-            masks.add(mask != null);
-            if (image.width() > 0) {
-                sizes.add(new FrameSize(image.width(), image.height()));
-            }
-        });
-        if (masks.size() > 1 || sizes.size() > 1) {
-            throw badInput(
-                    file.toString(), masks.size() > 1 ? "has both boxes and masks" : "has masks of several sizes");
-        }
-        if (frames.isEmpty() && file.toFile().length() > 4) {
-            throw badInput(file.toString(), "neither MOTChallenge nor MOTS text");
-        }
-        return new Sequence(
-                file,
-                frames.keySet().stream().mapToInt(Integer::intValue).toArray(),
-                frame -> frames.getOrDefault(frame, List.of()),
-                List.of(),
-                sizes.stream().findFirst().orElse(null),
-                masks.contains(true),
-                true);
-    }
-
     /** PNG masks, whose void pixels are an ignore region. */
     static Sequence ofMasks(Path folder) {
         MaskFolder masks = new MaskFolder(folder);
@@ -136,6 +70,7 @@ record Sequence(
                 IntStream.rangeClosed(1, files.size()).toArray(),
                 detections,
                 List.copyOf(masks.files().keySet()),
+                Map.of(),
                 size,
                 true,
                 false);
@@ -166,6 +101,7 @@ record Sequence(
                 detections,
                 ComputedList.of(
                         dataset.frameNames(video), file -> Location.stem(file.substring(file.lastIndexOf('/') + 1))),
+                Map.of(),
                 new FrameSize(video.width(), video.height()),
                 true,
                 false);

@@ -1,0 +1,109 @@
+package io.flowcut.activities.evaluation.mot;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import io.flowcut.activities.dataset.labels.Label;
+import io.flowcut.activities.dataset.labels.MotLabels;
+import io.flowcut.activities.dataset.labels.Shape;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.mask.Rle;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Collects the rows of a file of MOTChallenge or MOTS text into a sequence. */
+final class MotText {
+    /** Classes are read as their numbers, since what these stand for is decided for the whole set. */
+    private static final List<String> NUMBERS =
+            IntStream.rangeClosed(1, 2000).mapToObj(Integer::toString).toList();
+
+    private final Path file;
+    private final SortedMap<Integer, List<MotDetection>> frames = new TreeMap<>();
+    private final Map<String, Integer> categories = new TreeMap<>();
+    private final Set<FrameSize> sizes = new HashSet<>();
+    private final Set<Boolean> masks = new HashSet<>();
+
+    private MotText(Path file) {
+        this.file = file;
+    }
+
+    /** Reads the files of a set together, so that their columns are understood in one way. Both maps are by the names of sequences. */
+    static Map<String, Sequence> read(Map<String, Path> files) {
+        Map<String, MotText> texts = new TreeMap<>();
+        files.forEach((name, file) -> texts.put(name, new MotText(file)));
+        new MotLabels(files, NUMBERS)
+                .read(label ->
+                        Objects.requireNonNull(texts.get(label.image().name())).add(label));
+        Map<String, Sequence> sequences = new TreeMap<>();
+        texts.forEach((name, text) -> sequences.put(name, text.sequence()));
+        return sequences;
+    }
+
+    static boolean hasFrameZero(Map<String, Path> files) {
+        boolean[] found = {false};
+        new MotLabels(files, NUMBERS).read(label -> found[0] |= label.image().frame() == 0);
+        return found[0];
+    }
+
+    private void add(Label label) {
+        Label.Image image = label.image();
+        Long id = label.identity();
+        if (id == null || image.normalised()) {
+            throw badInput(
+                    file.toString(),
+                    id == null
+                            ? "frame " + image.frame() + " has a box without an identity; expected tracks"
+                            : "the coordinates are normalised; expected pixels");
+        }
+        boolean ignored = label.shape().kind() == Shape.Kind.IGNORED;
+        String category = label.category();
+        Rle mask = label.shape().mask();
+        double[] box = label.shape().bounds();
+        List<MotDetection> inFrame = frames.computeIfAbsent(image.frame(), frame -> new ArrayList<>());
+        if (!ignored
+                && inFrame.stream()
+                        .anyMatch(other -> !other.ignored()
+                                && other.id() == id
+                                && (mask == null || Objects.equals(other.category(), category)))) {
+            throw badInput(file.toString(), "frame " + image.frame() + " has the identity " + id + " twice");
+        }
+        inFrame.add(
+                mask == null
+                        ? new MotDetection(
+                                id, category, ignored, box[0], box[1], box[2] - box[0], box[3] - box[1], null)
+                        : MotDetection.of(id, category, ignored, mask));
+        if (!ignored && category != null) {
+            categories.merge(category, 1, Integer::sum);
+        }
+        masks.add(mask != null);
+        if (image.width() > 0) {
+            sizes.add(new FrameSize(image.width(), image.height()));
+        }
+    }
+
+    private Sequence sequence() {
+        if (masks.size() > 1 || sizes.size() > 1) {
+            throw badInput(
+                    file.toString(), masks.size() > 1 ? "has both boxes and masks" : "has masks of several sizes");
+        }
+        if (frames.isEmpty() && file.toFile().length() > 4) {
+            throw badInput(file.toString(), "neither MOTChallenge nor MOTS text");
+        }
+        return new Sequence(
+                file,
+                frames.keySet().stream().mapToInt(Integer::intValue).toArray(),
+                frame -> frames.getOrDefault(frame, List.of()),
+                List.of(),
+                categories,
+                sizes.stream().findFirst().orElse(null),
+                masks.contains(true),
+                true);
+    }
+}

@@ -1,0 +1,172 @@
+package io.flowcut.activities.evaluation.mot;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import io.flowcut.activities.dataset.labels.MotLabels;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Decides for a whole set which classes of its ground truth are scored. Each sequence may number them by a class list of its own. */
+final class ScoredClasses {
+    private static final String PEDESTRIAN = "pedestrian";
+    private static final String PEOPLE = "(?i)pedestrian|person";
+    private static final List<String> MOTS_CLASSES = List.of("car", PEDESTRIAN);
+
+    private final Path root;
+    private final Collection<Sequence> sequences;
+    private final boolean masks;
+    private final Map<Path, List<String>> lists = new HashMap<>();
+    private final boolean benchmark;
+
+    /** Names or numbers; empty for all. */
+    private final List<String> chosen;
+
+    /** @param info whether the set has the seqinfo.ini of MOTChallenge */
+    ScoredClasses(Path root, Collection<Sequence> sequences, boolean masks, boolean info, MotOptions options) {
+        this.root = root;
+        this.sequences = sequences;
+        this.masks = masks;
+        if (info || options.category().isPresent() || !options.truthCategories().isEmpty()) {
+            sequences.stream()
+                    .filter(Sequence::text)
+                    .forEach(one -> lists.put(one.source(), MotFolders.classes(one.source(), root)));
+        }
+        benchmark = info && lists.values().stream().allMatch(this::fitsBenchmark);
+        chosen = options.truthCategories().isEmpty() ? choose(options.category()) : options.truthCategories();
+        options.truthCategories().forEach(this::requireUsed);
+    }
+
+    /** Whether the classes of MOTChallenge and MOTS apply. */
+    boolean benchmark() {
+        return benchmark;
+    }
+
+    private boolean fitsBenchmark(List<String> list) {
+        if (list.isEmpty()) {
+            return true;
+        }
+        return masks
+                ? list.size() == MOTS_CLASSES.size() && list.get(1).matches(PEOPLE)
+                : list.size() == 1 || list.indexOf("distractor") == MotLabels.CLASSES.indexOf("distractor");
+    }
+
+    private List<String> choose(Optional<String> category) {
+        if (category.isPresent()) {
+            String name = category.get();
+            boolean classes =
+                    sequences.stream().anyMatch(one -> !one.categories().isEmpty());
+            boolean listed = lists.values().stream()
+                    .anyMatch(list -> !numbers(name, list).isEmpty());
+            // Many sets have the layout of MOTChallenge and other classes, whereas those of MOTS are a part of its
+            // format.
+            if (classes && (listed || (masks && isUsed(name)))) {
+                requireUsed(name);
+                return List.of(name);
+            }
+            if (!benchmark && rows(List.of(), true).size() > 1) {
+                throw badInput(root.toString(), "no class is called " + name + classesInUse());
+            }
+        }
+        return benchmark ? List.of(masks ? "2" : "1") : List.of();
+    }
+
+    private boolean isUsed(String name) {
+        return !rows(List.of(name), true).isEmpty();
+    }
+
+    private void requireUsed(String name) {
+        if (!isUsed(name)) {
+            throw badInput(root.toString(), "no object has the class " + name + classesInUse());
+        }
+    }
+
+    private String classesInUse() {
+        Set<String> used = rows(List.of(), true).keySet();
+        return used.isEmpty()
+                ? "; its objects have no classes"
+                : "; choose among its classes with --gt-class: " + String.join(", ", used);
+    }
+
+    /** The numbers of the classes that are scored in a sequence; empty where all are. */
+    Optional<Set<String>> in(Sequence truth) {
+        return numbers(chosen, truth);
+    }
+
+    private Optional<Set<String>> numbers(List<String> wanted, Sequence truth) {
+        return wanted.isEmpty()
+                ? Optional.empty()
+                : Optional.of(wanted.stream()
+                        .flatMap(name -> numbers(name, names(truth)).stream())
+                        .collect(Collectors.toSet()));
+    }
+
+    /** The numbers of a class in predictions that are text. Without a class list, they are those of the ground truth or of the format. */
+    Set<String> inPredictions(String name, List<String> list, Sequence truth, Sequence predicted) {
+        List<String> usual = predicted.masks() ? MOTS_CLASSES : MotLabels.CLASSES;
+        return numbers(name, !list.isEmpty() ? list : list(truth).isEmpty() ? usual : list(truth));
+    }
+
+    /** The numbers of the scored classes in predictions of MOTS text, which has other numbers than boxes have. */
+    Set<String> inMots(Sequence truth) {
+        return in(truth).filter(any -> masks).orElse(numbers(PEDESTRIAN, MOTS_CLASSES));
+    }
+
+    private List<String> list(Sequence truth) {
+        return lists.getOrDefault(truth.source(), List.of());
+    }
+
+    private List<String> names(Sequence truth) {
+        return !list(truth).isEmpty() ? list(truth) : masks ? MOTS_CLASSES : benchmark ? MotLabels.CLASSES : List.of();
+    }
+
+    /** Of a name or of a number. A person is a pedestrian where the names do not tell the two apart. */
+    private static Set<String> numbers(String name, List<String> names) {
+        boolean exact = names.stream().anyMatch(name::equalsIgnoreCase);
+        if (!exact && name.matches("(class-)?\\d+")) {
+            return Set.of(name.replace("class-", ""));
+        }
+        return IntStream.range(0, names.size())
+                .filter(i -> exact
+                        ? names.get(i).equalsIgnoreCase(name)
+                        : name.matches(PEOPLE) && names.get(i).matches(PEOPLE))
+                .mapToObj(i -> Integer.toString(i + 1))
+                .collect(Collectors.toSet());
+    }
+
+    /** The number of rows by the name of their class: those of the wanted classes, or those of the others. */
+    private SortedMap<String, Integer> rows(List<String> wanted, boolean inside) {
+        SortedMap<String, Integer> rows = new TreeMap<>();
+        for (Sequence truth : sequences) {
+            List<String> names = names(truth);
+            Optional<Set<String>> numbers = numbers(wanted, truth);
+            truth.categories().forEach((number, count) -> {
+                int line = number.matches("\\d+") ? Integer.parseInt(number) : Integer.MAX_VALUE;
+                if (numbers.map(some -> some.contains(number)).orElse(true) == inside) {
+                    rows.merge(line <= names.size() ? names.get(line - 1) : number, count, Integer::sum);
+                }
+            });
+        }
+        return rows;
+    }
+
+    /** What was decided, as a clause. */
+    String description() {
+        SortedMap<String, Integer> others = rows(chosen, false);
+        Set<String> scored = rows(chosen, true).keySet();
+        String classes = others.isEmpty()
+                ? "all its classes count"
+                : (scored.isEmpty() ? "no class" : "only " + String.join(", ", scored)) + " counts, and "
+                        + others.values().stream().mapToInt(Integer::intValue).sum()
+                        + " rows of other classes are left out (--gt-class)";
+        return benchmark ? "MOTChallenge's rules apply because of seqinfo.ini; " + classes : classes;
+    }
+}
