@@ -9,6 +9,7 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.MasksByFrame;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.prompts.GivenMasks;
 import io.flowcut.activities.storage.ComputedList;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
@@ -58,11 +59,24 @@ public final class VideoSection {
         this.info = video.info();
         this.shots = video.shots();
         this.tracks = tracks;
+        tracks.stream()
+                .filter(track -> GivenMasks.isGiven(info, track))
+                .forEach(track -> classes.put(track.id(), givenClass(track)));
         corrections.tracks().forEach(checked -> classes.put(checked.track().id(), checked.category()));
         overlays = new MasksByFrame<>(tracks, Track::masks);
         double scale = Math.min(1, (double) side / Math.max(info.width(), info.height()));
         this.width = Math.max(1, (int) Math.round(info.width() * scale));
         this.height = Math.max(1, (int) Math.round(info.height() * scale));
+    }
+
+    /** A class with a score is a model's. */
+    private static String givenClass(Track track) {
+        return track.named() == null || track.named().score() != null ? Corrections.OBJECT : track.className();
+    }
+
+    /** Whether a person checked a track, or gave its masks. */
+    public boolean isChecked(Track track) {
+        return classes.containsKey(track.id());
     }
 
     /** At most so many frames, spread evenly over a video. */

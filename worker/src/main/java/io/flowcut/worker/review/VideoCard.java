@@ -15,7 +15,6 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -66,12 +65,9 @@ record VideoCard(
         VideoInfo info = video.info();
         LabelledVideo whole = new LabelledVideo(0, info.source().videoId(), info.width(), info.height(), info.frames());
         int[] labelled = info.labelled().frames().toArray();
-        Set<Integer> checked = video.checked().corrections().tracks().stream()
-                .map(one -> one.track().id())
-                .collect(Collectors.toSet());
         List<TrackCard> cards = new ArrayList<>();
         for (Track track : video.tracks()) {
-            boolean sure = checked.contains(track.id());
+            boolean sure = video.section().isChecked(track);
             DoubtfulTracks.Doubt doubt = DoubtfulTracks.judge(
                     whole,
                     labelled,
