@@ -103,7 +103,8 @@ final class ExportCommand extends BaseCommand {
         if (complete && !format.consistsOfFrames()) {
             throw misused("--complete: " + format + " consists of tracks, and cannot leave frames out");
         }
-        PendingCorrections.finish(() -> new ConfigOptions().load(environment()), folder().toString(), this::note);
+        int waiting = PendingCorrections.finish(
+                () -> new ConfigOptions().load(environment()), folder().toString(), this::note);
         LabelledDataset opened = new DatasetOpener(set).open(path);
         boolean ours = DatasetOpener.isLabels(path);
         Optional<LabelRun> run = ours ? LabelRun.in(folder()) : Optional.empty();
@@ -112,7 +113,10 @@ final class ExportCommand extends BaseCommand {
         LabelledDataset dataset = complete ? new CompletePart(part, sources) : part;
         if (complete && dataset.videos().isEmpty()) {
             throw FlowCutException.badInput(
-                    path.toString(), "no frame is marked as complete; flowcut review --serve marks them");
+                    path.toString(),
+                    waiting > 0
+                            ? "no frame is complete yet"
+                            : "no frame is marked as complete; flowcut review --serve marks them");
         }
         Export export = new Export(dataset, target, every, reader -> withPictures(dataset, ours, reader));
         long objects = format.write(export);

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.instances.sam.Click;
 import io.flowcut.activities.instances.sam.ClickTracker;
+import io.flowcut.activities.instances.sam.SoftMask;
 import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.TrackMask;
@@ -41,7 +42,7 @@ final class ClickTool implements AutoCloseable {
      * @param mask at the size of the video
      * @param rough whether a closer look would give a finer mask
      */
-    record Answer(String id, VideoInfo video, int frame, Rle mask, boolean rough) {}
+    record Answer(String id, VideoInfo video, int frame, Rle mask, SoftMask soft, boolean rough) {}
 
     ClickTool(Sams sams) {
         this.sams = sams;
@@ -61,7 +62,12 @@ final class ClickTool implements AutoCloseable {
         Optional<Answer> answer = sam.tracker()
                 .mask(new ClickTracker.Clicks(seen, prompt.clicks(), prompt.box(), earlier, prompt.choice()), quick)
                 .map(one -> new Answer(
-                        UUID.randomUUID().toString(), video.info(), frame, sam.inWhole(one.mask(), seen), one.rough()))
+                        UUID.randomUUID().toString(),
+                        video.info(),
+                        frame,
+                        sam.inWhole(one.mask(), seen),
+                        one.soft(),
+                        one.rough()))
                 .filter(one -> one.mask().area() > 0);
         answer.ifPresent(one -> answers.put(one.id(), one));
         return answer;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,14 +30,28 @@ final class Editor {
     private final OpenLabels labels;
     private final Publisher publisher;
 
+    /** In the order in which the steps were saved. */
     private final Map<Long, List<Change>> history = new LinkedHashMap<>();
+
     private long steps;
 
     /**
      * @param before the {@link OpenLabels.Checked} as JSON
+     * @param from the revision that the step found
      * @param after the revision that the step left
+     * @param late the edit, if it was saved after its turn
      */
-    private record Change(String video, byte[] before, String after) {}
+    private record Change(String video, byte[] before, String from, String after, Optional<Consumer<TrackEdits>> late) {
+        Change renamed(String revision, String now) {
+            return new Change(
+                    video, before, from.equals(revision) ? now : from, after.equals(revision) ? now : after, late);
+        }
+    }
+
+    /** Sees what a step would make of a video, and may refuse it with a {@link Conflict}. */
+    interface Check {
+        void admit(OpenVideo video, OpenLabels.Checked edited);
+    }
 
     /** One video's part of a step. */
     private record Part(String video, String revision, Function<OpenVideo, OpenLabels.Checked> checked) {}
@@ -52,28 +67,37 @@ final class Editor {
      * @return the number by which it is undone
      * @throws Conflict when one of its videos has changed; nothing is saved then
      */
-    long apply(Edit edit) {
+    long apply(Edit edit, Check check) {
         synchronized (labels) {
-            return step(() -> parts(edit));
+            return step(reserve(), () -> parts(edit), check, Optional.empty());
         }
     }
 
-    /** Saves an edit of a video as it is now, and returns the number by which it is undone. */
-    long apply(String video, Consumer<TrackEdits> edit) {
+    /** Gives a step its turn, and returns the number by which it is undone. */
+    long reserve() {
         synchronized (labels) {
-            return step(() -> List.of(part(video, labels.card(video).revision(), (edits, open) -> edit.accept(edits))));
+            return ++steps;
+        }
+    }
+
+    /** Saves the edit of an earlier turn, on its video as that is now. The steps since then can still be undone. */
+    void applyLate(long step, String id, Consumer<TrackEdits> edit) {
+        synchronized (labels) {
+            step(
+                    step,
+                    () -> List.of(part(id, labels.card(id).revision(), (edits, video) -> edit.accept(edits))),
+                    (video, edited) -> {},
+                    Optional.of(edit));
         }
     }
 
     private static Part part(String id, String revision, BiConsumer<TrackEdits, OpenVideo> edit) {
-        return new Part(id, revision, video -> {
-            TrackEdits edits = new TrackEdits(
-                    video.found(),
-                    video.checked().corrections(),
-                    video.checked().complete());
-            edit.accept(edits, video);
-            return new OpenLabels.Checked(edits.corrections(), edits.complete());
-        });
+        return new Part(id, revision, video -> edited(video.edits(), edits -> edit.accept(edits, video)));
+    }
+
+    private static OpenLabels.Checked edited(TrackEdits edits, Consumer<TrackEdits> edit) {
+        edit.accept(edits);
+        return new OpenLabels.Checked(edits.corrections(), edits.complete());
     }
 
     private List<Part> parts(Edit edit) {
@@ -110,19 +134,81 @@ final class Editor {
      *
      * @throws Conflict when one of its videos has changed since
      */
-    long undo(long step) {
+    long undo(long step, Check check) {
         synchronized (labels) {
-            List<Change> changes = Optional.ofNullable(history.get(step))
-                    .orElseThrow(() -> new Conflict("This edit is too old, or was too large, to be undone."));
-            long undoing = step(() -> changes.stream()
-                    .map(change -> new Part(change.video(), change.after(), video -> checked(change.before())))
-                    .toList());
+            List<Undoing> videos = Optional.ofNullable(history.get(step))
+                    .orElseThrow(() -> new Conflict("This edit is too old, or was too large, to be undone."))
+                    .stream()
+                    .map(change -> new Undoing(step, change))
+                    .toList();
+            long undoing =
+                    step(reserve(), () -> videos.stream().map(Undoing::part).toList(), check, Optional.empty());
             history.remove(step);
+            videos.forEach(Undoing::rewriteHistory);
             return undoing;
         }
     }
 
-    private long step(Supplier<List<Part>> work) {
+    /** Takes a step out of one video. The edits whose turn was before it, but which were saved after it, are made again without it. */
+    private final class Undoing {
+        private final Change change;
+
+        /** Those edits by their steps, in the order in which they were saved. */
+        private final Map<Long, Change> late = new LinkedHashMap<>();
+
+        /** The revision that the video must have. */
+        private String expected;
+
+        /** What the history calls the revision that it gets. */
+        private String reached;
+
+        Undoing(long step, Change change) {
+            this.change = change;
+            expected = change.after();
+            reached = change.from();
+            history.entrySet().stream()
+                    .dropWhile(saved -> saved.getKey() != step)
+                    .filter(saved -> saved.getKey() < step)
+                    .forEachOrdered(saved -> saved.getValue().forEach(one -> take(saved.getKey(), one)));
+        }
+
+        private void take(long step, Change one) {
+            if (one.late().isPresent()
+                    && one.video().equals(change.video())
+                    && one.from().equals(expected)) {
+                late.put(step, one);
+                expected = one.after();
+            }
+        }
+
+        Part part() {
+            return new Part(change.video(), expected, video -> {
+                OpenLabels.Checked state = checked(change.before());
+                for (Map.Entry<Long, Change> one : late.entrySet()) {
+                    Optional<Consumer<TrackEdits>> edit = one.getValue().late();
+                    // The states between these edits are not stored, so they have no revision until an undo reaches
+                    // them.
+                    String from = reached;
+                    reached = UUID.randomUUID().toString();
+                    one.setValue(new Change(change.video(), Json.bytes(state), from, reached, edit));
+                    state = edited(video.edits(state), edit.orElseThrow());
+                }
+                return state;
+            });
+        }
+
+        void rewriteHistory() {
+            late.forEach((number, again) -> history.replace(number, List.of(again)));
+            String revision = labels.card(change.video()).revision();
+            if (!revision.equals(reached)) {
+                history.replaceAll((number, changes) -> changes.stream()
+                        .map(one -> one.video().equals(change.video()) ? one.renamed(reached, revision) : one)
+                        .toList());
+            }
+        }
+    }
+
+    private long step(long number, Supplier<List<Part>> work, Check check, Optional<Consumer<TrackEdits>> late) {
         try {
             publisher.enter();
             List<Part> parts = work.get();
@@ -134,32 +220,36 @@ final class Editor {
             }
             // All are edited as the person saw them, since saving one part of a video may change the others.
             Map<VideoInfo, OpenLabels.Checked> edited = new LinkedHashMap<>();
-            Map<String, byte[]> before = new LinkedHashMap<>();
+            Map<Part, byte[]> before = new LinkedHashMap<>();
             for (Part part : parts) {
                 OpenVideo video = labels.video(part.video());
-                edited.put(video.info(), part.checked().apply(video));
-                before.put(part.video(), Json.bytes(video.checked()));
+                OpenLabels.Checked checked = part.checked().apply(video);
+                check.admit(video, checked);
+                edited.put(video.info(), checked);
+                before.put(part, Json.bytes(video.checked()));
             }
             edited.keySet().forEach(publisher::willEdit);
             labels.save(edited);
-            return remember(before.entrySet().stream()
-                    .map(one -> new Change(
-                            one.getKey(),
-                            one.getValue(),
-                            labels.card(one.getKey()).revision()))
-                    .toList());
+            List<Change> changes = new ArrayList<>();
+            before.forEach((part, json) -> changes.add(new Change(
+                    part.video(),
+                    json,
+                    part.revision(),
+                    labels.card(part.video()).revision(),
+                    late)));
+            remember(number, changes);
+            return number;
         } finally {
             publisher.leave();
         }
     }
 
-    private long remember(List<Change> changes) {
-        history.put(++steps, changes);
+    private void remember(long step, List<Change> changes) {
+        history.put(step, changes);
         long bytes = history.values().stream().mapToLong(Editor::bytes).sum();
         for (Iterator<List<Change>> oldest = history.values().iterator(); bytes > HISTORY_BYTES; oldest.remove()) {
             bytes -= bytes(oldest.next());
         }
-        return steps;
     }
 
     private static long bytes(List<Change> step) {

@@ -1,14 +1,17 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.dataset.correction.Corrections;
 import io.flowcut.activities.dataset.correction.TrackEdits;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -56,7 +59,11 @@ record Marked(
                 video.info().digest(),
                 request.kind(),
                 request.track(),
-                request.kind() == Kind.ADD ? List.of() : marks(video, request.track(), frame),
+                request.kind() == Kind.ADD
+                        ? List.of()
+                        : marks(video, request.track(), frame)
+                                .orElseThrow(() ->
+                                        new Conflict("Track " + request.track() + " has changed in the meantime.")),
                 request.name().isEmpty() ? "" : Edit.Name.among(classes, request.name()),
                 frame,
                 shots.stream()
@@ -65,15 +72,77 @@ record Marked(
                 shots.stream().filter(cut -> cut > frame).reduce(Math.min(request.end(), labelled.end()), Math::min));
     }
 
-    private static List<TrackMask> marks(OpenVideo video, int id, int frame) {
-        List<TrackMask> masks = video.tracks().stream()
+    private static Optional<List<TrackMask>> marks(OpenVideo video, int id, int frame) {
+        return video.tracks().stream()
                 .filter(track -> track.id() == id)
                 .map(Track::masks)
                 .findFirst()
-                .orElseThrow(() -> new Conflict("Track " + id + " has changed in the meantime."));
-        return Stream.of(TrackMask.before(masks, frame), 0, masks.size() - 1)
-                .map(at -> masks.get(Math.min(at, masks.size() - 1)))
+                .map(masks -> Stream.of(TrackMask.before(masks, frame), 0, masks.size() - 1)
+                        .map(at -> masks.get(Math.min(at, masks.size() - 1)))
+                        .toList());
+    }
+
+    /** The same, with the marks of its track as that is now. */
+    Marked on(OpenVideo now) {
+        return new Marked(video, digest, kind, track, marks(now, track, frame).orElse(marks), name, frame, first, end);
+    }
+
+    /** Whether its track still has the number that the person saw. Another run may have changed that. */
+    boolean knowsNumber(OpenVideo now) {
+        return kind != Kind.ADD && target(now.edits()).equals(Optional.of(track));
+    }
+
+    boolean sharesTrackWith(Marked other) {
+        return kind != Kind.ADD && other.kind != Kind.ADD && track == other.track && video.equals(other.video);
+    }
+
+    /** The parts of some ranges that it is propagated through. */
+    List<FrameRange> within(List<FrameRange> ranges) {
+        return ranges.stream()
+                .filter(range -> range.first() < end && first < range.end())
+                .map(range -> new FrameRange(Math.max(range.first(), first), Math.min(range.end(), end)))
                 .toList();
+    }
+
+    /**
+     * Refuses an edit that changes the masks of a track for which an object waits. The person made it on masks that are about to be replaced, so
+     * nobody can tell whether it is meant for the new ones: a swap may undo the very fault that the mending removes.
+     *
+     * @throws Conflict that says what to do
+     */
+    static void requireUnchanged(List<Marked> waiting, OpenVideo video, Corrections edited) {
+        List<Marked> holding = waiting.stream()
+                .filter(one ->
+                        one.kind != Kind.ADD && one.digest.equals(video.info().digest()))
+                .toList();
+        if (holding.isEmpty()) {
+            return;
+        }
+        TrackEdits now = video.edits();
+        List<Track> before = video.checked().corrections().merge(video.found());
+        List<Track> after = edited.merge(video.found());
+        for (Marked one : holding) {
+            one.target(now)
+                    .filter(id -> !pixels(before, id).equals(pixels(after, id)))
+                    .ifPresent(id -> {
+                        throw new Conflict("Nothing was saved: "
+                                + (one.kind == Kind.MEND ? "SAM is mending" : "SAM is taking an object out of")
+                                + " track " + id + " of " + one.video + ". Wait for that, or cancel it in the queue.");
+                    });
+        }
+    }
+
+    private static Map<Integer, Rle> pixels(List<Track> tracks, int id) {
+        return tracks.stream()
+                .filter(track -> track.id() == id)
+                .flatMap(track -> track.masks().stream())
+                .collect(Collectors.toMap(TrackMask::frame, TrackMask::mask));
+    }
+
+    private Optional<Integer> target(TrackEdits edits) {
+        return marks.stream()
+                .flatMap(mark -> edits.showing(mark, track).stream())
+                .findFirst();
     }
 
     /**
@@ -87,9 +156,7 @@ record Marked(
         if (made.isPresent()) {
             return made.get();
         }
-        Optional<Integer> target = marks.stream()
-                .flatMap(mark -> edits.showing(mark, track).stream())
-                .findFirst();
+        Optional<Integer> target = target(edits);
         if (kind == Kind.MEND && target.isPresent()) {
             edits.mend(target.get(), masks);
             return target.get();

@@ -1,6 +1,7 @@
 package io.flowcut.worker.review;
 
 import io.flowcut.activities.dataset.correction.Corrections;
+import io.flowcut.activities.dataset.correction.TrackEdits;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;
@@ -45,6 +46,16 @@ record OpenVideo(
                 revision,
                 section,
                 Suspects.of(Suspects.Scene.of(result), tracks, checked.complete()));
+    }
+
+    /** Begins to edit it as it is. */
+    TrackEdits edits() {
+        return edits(checked);
+    }
+
+    /** Begins to edit it from other corrections. */
+    TrackEdits edits(OpenLabels.Checked from) {
+        return new TrackEdits(found, from.corrections(), from.complete());
     }
 
     VideoInfo info() {

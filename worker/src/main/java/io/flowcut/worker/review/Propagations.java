@@ -1,18 +1,23 @@
 package io.flowcut.worker.review;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import io.flowcut.activities.dataset.correction.TrackEdits;
+import io.flowcut.activities.instances.sam.ClickTracker;
 import io.flowcut.activities.instances.sam.Propagation;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.video.View;
+import io.flowcut.worker.review.QueuedObject.State;
+import io.flowcut.worker.review.QueuedObject.Status;
+import io.flowcut.worker.review.QueuedObject.Stored;
+import io.flowcut.worker.run.WaitingObjects;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,17 +26,21 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The queue of marked objects. One thread propagates them in turn, and saves each as an edit. Each has a file with its masks so far, from which a
- * later server goes on. Thread-safe: the monitor of the labels guards the files and the change of a state.
+ * later server goes on.
+ *
+ * <p>An object is an edit from the moment in which it is marked, though its masks come later. So it has its place among the steps that can be undone,
+ * no other edit may change the masks of its track, and its frames are not complete ({@link WaitingObjects}).
+ *
+ * <p>Thread-safe: the monitor of the labels guards the files and the change of a state.
  */
 final class Propagations implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Propagations.class);
-    private static final String ENDING = ".json";
 
     /** Work that a kill loses at most. */
     private static final Duration CHECKPOINT = Duration.ofSeconds(5);
@@ -43,80 +52,22 @@ final class Propagations implements AutoCloseable {
     private static final int LISTED = 20;
 
     private final FileSystem files;
-    private final Location folder;
+    private final Location output;
     private final OpenLabels labels;
     private final Editor editor;
+    private final Publisher publisher;
     private final Sams sams;
     private final Quiet clicks;
     private final Quiet requests;
     private final Chore chore;
 
     /** By their ids, which sort by time. */
-    private final NavigableMap<String, Job> jobs = new ConcurrentSkipListMap<>();
+    private final NavigableMap<String, QueuedObject> jobs = new ConcurrentSkipListMap<>();
 
-    private final AtomicLong clock = new AtomicLong();
+    private long clock;
 
-    enum State {
-        WAITING,
-        RUNNING,
-        SAVED,
-        FAILED
-    }
-
-    /**
-     * @param done frames that have their mask
-     * @param total frames at most
-     * @param saved the track that has the masks, once they are saved
-     * @param step the number by which that is undone
-     */
-    record Status(
-            String id,
-            String video,
-            Marked.Kind kind,
-            int track,
-            int frame,
-            Place place,
-            State state,
-            int done,
-            int total,
-            int saved,
-            long step,
-            String problem) {}
-
-    /** @param backwards whether the frames after the marked one are done */
-    private record Stored(Marked marked, Map<Integer, Rle> masks, boolean backwards) {
-        Stored {
-            if (!masks.containsKey(marked.frame())) {
-                throw new IllegalArgumentException("the marked frame has no mask");
-            }
-        }
-    }
-
-    private static final class Job {
-        private final String id;
-        private final Marked marked;
-        private final NavigableMap<Integer, Rle> masks;
-        private final Place place;
-        private volatile boolean backwards;
-        private volatile boolean stopped;
-        private volatile State state = State.WAITING;
-        private volatile int saved;
-        private volatile long step;
-        private volatile String problem = "";
-
-        Job(String id, Stored stored) {
-            this.id = id;
-            marked = stored.marked();
-            masks = new ConcurrentSkipListMap<>(stored.masks());
-            backwards = stored.backwards();
-            Rle seed = Objects.requireNonNull(masks.get(marked.frame()));
-            place = Place.of(seed.box(), seed.width(), seed.height());
-        }
-
-        boolean isOpen() {
-            return state == State.WAITING || state == State.RUNNING;
-        }
-    }
+    /** The objects that were undone while they waited, by the step that queues them again. */
+    private final Map<Long, Stored> withdrawn = new HashMap<>();
 
     /**
      * @param clicks since when SAM was not asked by a person
@@ -124,106 +75,151 @@ final class Propagations implements AutoCloseable {
      */
     Propagations(
             FileSystem files,
-            Location folder,
+            Location output,
             OpenLabels labels,
             Editor editor,
+            Publisher publisher,
             Sams sams,
             Quiet clicks,
             Quiet requests) {
         this.files = files;
-        this.folder = folder;
+        this.output = output;
         this.labels = labels;
         this.editor = editor;
+        this.publisher = publisher;
         this.sams = sams;
         this.clicks = clicks;
         this.requests = requests;
-        files.list(folder, entry -> resume(entry.location()));
+        WaitingObjects.read(files, output, Stored.class)
+                .forEach((id, stored) -> jobs.put(id, new QueuedObject(id, editor.reserve(), stored)));
         chore = new Chore("propagation", "the masks of a marked object cannot be saved yet", this::work);
         chore.start();
     }
 
-    private void resume(Location file) {
-        String name = file.name();
-        if (name.endsWith(ENDING) && !name.startsWith(".")) {
-            files.read(file).ifPresent(content -> {
-                try {
-                    Stored stored = Json.COMPACT
-                            .readerFor(Stored.class)
-                            .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                            .readValue(content);
-                    String id = name.substring(0, name.length() - ENDING.length());
-                    jobs.put(id, new Job(id, stored));
-                } catch (IOException e) {
-                    log.warn("{}: is damaged, so its object is not propagated", file);
-                }
-            });
+    /** Puts an object at the end of the queue. */
+    QueuedObject add(Marked marked, ClickTool.Answer answer) {
+        synchronized (labels) {
+            return add(new Stored(
+                    marked,
+                    Map.of(marked.frame(), answer.mask()),
+                    false,
+                    Optional.of(answer.soft()),
+                    complete(marked)));
         }
     }
 
-    /** Puts an object at the end of the queue, and returns its id. */
-    String add(Marked marked, Rle mask) {
-        long time = clock.updateAndGet(last -> Math.max(last + 1, System.currentTimeMillis()));
-        String id = time + "-" + UUID.randomUUID().toString().substring(0, 8);
-        Job job = new Job(id, new Stored(marked, Map.of(marked.frame(), mask), false));
-        synchronized (labels) {
-            boolean overtakes = marked.end() - marked.first() == 1
-                    && jobs.values().stream()
-                            .noneMatch(other -> other.isOpen()
-                                    && other.marked.video().equals(marked.video())
-                                    && other.marked.track() == marked.track()
-                                    && marked.track() != 0);
-            if (overtakes) {
-                // One frame needs no SAM.
-                edit(job);
-            } else {
-                write(job);
-            }
-            jobs.put(id, job);
+    private QueuedObject add(Stored stored) {
+        clock = Math.max(clock + 1, System.currentTimeMillis());
+        QueuedObject job =
+                new QueuedObject(clock + "-" + UUID.randomUUID().toString().substring(0, 8), editor.reserve(), stored);
+        Marked marked = job.marked;
+        if (marked.end() - marked.first() == 1 && onTheTrackOf(job).isEmpty()) {
+            // One frame needs no SAM.
+            edit(job, List.of());
+        } else {
+            noteChange(marked);
+            write(job);
         }
-        return id;
+        jobs.put(job.id, job);
+        return job;
+    }
+
+    /**
+     * Saves an edit, as {@link Editor#apply(Edit, Editor.Check)} does.
+     *
+     * @throws Conflict also when it changes the masks of a track for which an object waits
+     */
+    long apply(Edit edit) {
+        return editor.apply(edit, this::admit);
+    }
+
+    /** Undoes a step, as {@link Editor#undo} does. An object that still waits leaves the queue. */
+    long undo(long step) {
+        synchronized (labels) {
+            Optional<QueuedObject> waiting =
+                    unsaved().filter(job -> job.step == step).findFirst();
+            if (waiting.isPresent()) {
+                forget(waiting.get());
+                long undoing = editor.reserve();
+                withdrawn.put(undoing, waiting.get().stored());
+                return undoing;
+            }
+            Stored again = withdrawn.get(step);
+            long undoing = again == null ? editor.undo(step, this::admit) : add(again).step;
+            withdrawn.remove(step);
+            return undoing;
+        }
+    }
+
+    private void admit(OpenVideo video, OpenLabels.Checked edited) {
+        Marked.requireUnchanged(unsaved().map(job -> job.marked).toList(), video, edited.corrections());
     }
 
     /** @param keep whether the masks so far are saved; otherwise the object is forgotten */
     void stop(String id, boolean keep) {
         synchronized (labels) {
-            Job job = jobs.get(id);
+            QueuedObject job = jobs.get(id);
             if (job == null) {
                 return;
             }
-            if (keep && job.state != State.SAVED) {
-                save(job);
-            } else if (!keep) {
-                files.delete(file(job));
-                jobs.remove(id);
+            if (!keep) {
+                forget(job);
+            } else if (job.isUnsaved()) {
+                FrameRange reached = new FrameRange(
+                        job.masks.firstKey(), job.backwards ? job.marked.end() : job.masks.lastKey() + 1);
+                save(job, WaitingObjects.without(job.countedOn(complete(job.marked)), reached));
+                job.stopped = true;
             }
-            job.stopped = true;
         }
     }
 
-    List<Status> statuses() {
-        return jobs.values().stream().map(this::status).toList();
+    private void forget(QueuedObject job) {
+        if (job.isUnsaved()) {
+            List<FrameRange> lacking = job.countedOn(complete(job.marked));
+            if (!lacking.isEmpty()) {
+                editor.applyLate(job.step, job.marked.video(), edits -> unmark(edits, lacking));
+            }
+            noteChange(job.marked);
+        }
+        files.delete(file(job));
+        jobs.remove(job.id);
+        job.stopped = true;
     }
 
-    private Status status(Job job) {
-        Marked marked = job.marked;
-        LabelledFrames frames = labels.labelled(marked.video()).orElseGet(() -> LabelledFrames.all(marked.end()));
-        int done = job.masks.size();
-        int left = frames.before(job.masks.firstKey())
-                - frames.before(marked.first())
-                + (job.backwards ? 0 : frames.before(marked.end()) - frames.before(job.masks.lastKey() + 1));
-        return new Status(
-                job.id,
-                marked.video(),
-                marked.kind(),
-                marked.track(),
-                marked.frame(),
-                job.place,
-                job.state,
-                done,
-                done + Math.max(0, left),
-                job.saved,
-                job.step,
-                job.problem);
+    private static void unmark(TrackEdits edits, List<FrameRange> frames) {
+        frames.forEach(range -> edits.mark(range, false));
+    }
+
+    /** The frames of an object's video that are marked as complete. Another labelling may have dropped the video. */
+    private List<FrameRange> complete(Marked marked) {
+        return labels.labelled(marked.video()).isEmpty()
+                ? List.of()
+                : labels.video(marked.video()).checked().complete();
+    }
+
+    /** Called before an object comes or goes, since run.json lists the complete frames for which none waits. */
+    private void noteChange(Marked marked) {
+        if (!marked.within(complete(marked)).isEmpty()) {
+            publisher.willChangeQueue();
+        }
+    }
+
+    private Stream<QueuedObject> unsaved() {
+        return jobs.values().stream().filter(QueuedObject::isUnsaved);
+    }
+
+    /** The other objects that wait for the same track. */
+    private List<QueuedObject> onTheTrackOf(QueuedObject job) {
+        return unsaved()
+                .filter(other -> !other.equals(job) && other.marked.sharesTrackWith(job.marked))
+                .toList();
+    }
+
+    List<Status> statuses() {
+        return jobs.values().stream()
+                .map(job -> job.status(
+                        labels.labelled(job.marked.video()).orElseGet(() -> LabelledFrames.all(job.marked.end()))))
+                .toList();
     }
 
     Optional<String> problem() {
@@ -232,14 +228,14 @@ final class Propagations implements AutoCloseable {
 
     /** How many objects wait for the next start. */
     long unfinished() {
-        return jobs.values().stream().filter(job -> job.state != State.SAVED).count();
+        return unsaved().count();
     }
 
     private void work() {
-        jobs.values().stream().filter(Job::isOpen).findFirst().ifPresent(job -> {
+        jobs.values().stream().filter(QueuedObject::isOpen).findFirst().ifPresent(job -> {
             try {
                 requests.during(() -> propagate(job));
-                save(job);
+                save(job, List.of());
             } catch (CancellationException e) {
                 checkpoint(job);
                 throw e;
@@ -255,13 +251,13 @@ final class Propagations implements AutoCloseable {
         });
     }
 
-    private void change(Job job, State state) {
+    private void change(QueuedObject job, State state) {
         synchronized (labels) {
             job.state = job.isOpen() ? state : job.state;
         }
     }
 
-    private Job propagate(Job job) {
+    private QueuedObject propagate(QueuedObject job) {
         change(job, State.RUNNING);
         Marked marked = job.marked;
         try (Sams.OnVideo sam = sams.open(video(marked).info())) {
@@ -297,20 +293,20 @@ final class Propagations implements AutoCloseable {
     }
 
     /** A frame of the view may stand for frames beyond the marked range, which keep their masks. */
-    private static void put(Job job, int frame, Rle mask) {
+    private static void put(QueuedObject job, int frame, Rle mask) {
         if (job.marked.first() <= frame && frame < job.marked.end()) {
             job.masks.put(frame, mask);
         }
     }
 
     /** Carries the mask of a frame through a range of the view, at one end of which it lies. */
-    private void follow(Job job, Sams.OnVideo sam, int from, FrameRange range) {
+    private void follow(QueuedObject job, Sams.OnVideo sam, int from, FrameRange range) {
         if (range.size() == 1 || job.stopped) {
             return;
         }
         giveWay();
         Propagation propagation =
-                sam.tracker().propagate(sam.view().at(from), Objects.requireNonNull(job.masks.get(from)), range);
+                sam.tracker().propagate(seen(job, sam, job.marked.frame()), seen(job, sam, from), range);
         // The first step is the frame that has its mask.
         propagation.next();
         for (long written = System.nanoTime(); propagation.remaining() > 0 && !job.stopped; ) {
@@ -325,11 +321,18 @@ final class Propagations implements AutoCloseable {
         }
     }
 
+    private static ClickTracker.Seen seen(QueuedObject job, Sams.OnVideo sam, int frame) {
+        return new ClickTracker.Seen(
+                sam.view().at(frame),
+                Objects.requireNonNull(job.masks.get(frame)),
+                job.soft.filter(soft -> frame == job.marked.frame()));
+    }
+
     private void giveWay() {
         chore.await(() -> clicks.hasLasted(AFTER_CLICK));
     }
 
-    private void checkpoint(Job job) {
+    private void checkpoint(QueuedObject job) {
         synchronized (labels) {
             if (isWanted(job)) {
                 write(job);
@@ -338,7 +341,7 @@ final class Propagations implements AutoCloseable {
     }
 
     /** A second server on the folder may have saved or cancelled it. */
-    private boolean isWanted(Job job) {
+    private boolean isWanted(QueuedObject job) {
         if (!job.stopped && files.stat(file(job)).isEmpty()) {
             job.stopped = true;
             jobs.remove(job.id);
@@ -346,28 +349,38 @@ final class Propagations implements AutoCloseable {
         return !job.stopped;
     }
 
-    private void write(Job job) {
-        files.write(file(job), out -> out.write(Json.bytes(new Stored(job.marked, job.masks, job.backwards))));
+    private void write(QueuedObject job) {
+        files.write(file(job), out -> out.write(Json.bytes(job.stored())));
     }
 
-    private Location file(Job job) {
-        return folder.resolve(job.id + ENDING);
+    private Location file(QueuedObject job) {
+        return WaitingObjects.file(output, job.id);
     }
 
-    private void save(Job job) {
+    /** @param lacking frames that are not complete without the masks that it did not get */
+    private void save(QueuedObject job, List<FrameRange> lacking) {
         synchronized (labels) {
             if (isWanted(job)) {
-                edit(job);
+                boolean keepsNumber = job.marked.knowsNumber(video(job.marked));
+                edit(job, lacking);
                 files.delete(file(job));
+                if (keepsNumber) {
+                    // The masks by which the next objects knew this track may all be gone.
+                    for (QueuedObject next : onTheTrackOf(job)) {
+                        next.marked = next.marked.on(video(job.marked));
+                        checkpoint(next);
+                    }
+                }
             }
         }
     }
 
-    private void edit(Job job) {
+    private void edit(QueuedObject job, List<FrameRange> lacking) {
         Map<Integer, Rle> masks = Map.copyOf(job.masks);
-        job.step = editor.apply(job.marked.video(), edits -> {
+        editor.applyLate(job.step, job.marked.video(), edits -> {
             video(job.marked);
             job.saved = job.marked.apply(edits, masks);
+            unmark(edits, lacking);
         });
         job.state = State.SAVED;
         jobs.descendingMap().values().stream()

@@ -104,6 +104,16 @@ final class Publisher implements AutoCloseable {
         edited.add(NO_VIDEO);
     }
 
+    /** Notes that the summary will have other complete frames; called under the monitor of the labels before the queue changes. */
+    void willChangeQueue() {
+        try {
+            journal(enter());
+        } catch (FolderInUse e) {
+            log.debug("objects are queued also while another run has the folder; the summary is written after it", e);
+        }
+        edited.add(NO_VIDEO);
+    }
+
     @SuppressWarnings(
             "ReferenceEquality") // Each reading of the folder needs its journal, since whoever changed it removed the
     // last.

@@ -8,8 +8,6 @@ import io.flowcut.activities.models.objectness.ShippedEncoder;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.storage.Content;
 import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -39,7 +37,6 @@ final class Review implements AutoCloseable {
     private final Publisher publisher;
     private final Similarity similarity;
     private final ClickTool clicks;
-    private final Editor editor;
     private final Propagations propagations;
     private final Sampler sampler;
 
@@ -61,7 +58,8 @@ final class Review implements AutoCloseable {
 
     record Stop(String id, boolean keep) {}
 
-    record Queued(String id) {}
+    /** @param step the number by which it is undone */
+    record Queued(String id, long step) {}
 
     record Nothing() {}
 
@@ -74,7 +72,7 @@ final class Review implements AutoCloseable {
     record State(
             String name,
             OpenLabels.Changes changes,
-            List<Propagations.Status> queue,
+            List<QueuedObject.Status> queue,
             boolean pending,
             List<String> problems,
             double minSimilarity,
@@ -95,10 +93,16 @@ final class Review implements AutoCloseable {
         similarity = new Similarity(labels, storage.artifacts(), frames, new ShippedEncoder(runtime), requests);
         Sams sams = new Sams(runtime, config.pipeline().outline(), storage.artifacts(), frames);
         clicks = new ClickTool(sams);
-        editor = new Editor(labels, publisher);
         sampler = new Sampler(labels, publisher);
-        Location queue = output.root().resolve(OutputNames.REVIEW).resolve("queue");
-        propagations = new Propagations(storage.files(), queue, labels, editor, sams, clicking, requests);
+        propagations = new Propagations(
+                storage.files(),
+                output.root(),
+                labels,
+                new Editor(labels, publisher),
+                publisher,
+                sams,
+                clicking,
+                requests);
         reader = new Chore("tracks", "the tracks cannot be read", this::readAll);
         reader.start();
     }
@@ -182,11 +186,11 @@ final class Review implements AutoCloseable {
     }
 
     State save(Save request) {
-        return state(request.since(), urgently(() -> editor.apply(request.edit())), List.of());
+        return state(request.since(), urgently(() -> propagations.apply(request.edit())), List.of());
     }
 
     State undo(Undo request) {
-        return state(request.since(), urgently(() -> editor.undo(request.step())), List.of());
+        return state(request.since(), urgently(() -> propagations.undo(request.step())), List.of());
     }
 
     Mask mask(Ask request) {
@@ -199,12 +203,13 @@ final class Review implements AutoCloseable {
     Queued propagate(Marked.Request request) {
         OpenVideo video = labels.video(request.video());
         ClickTool.Answer answer = clicks.find(request.answer(), video.info());
-        return new Queued(propagations.add(Marked.of(request, video, answer.frame(), labels.classes()), answer.mask()));
+        QueuedObject queued = propagations.add(Marked.of(request, video, answer.frame(), labels.classes()), answer);
+        return new Queued(queued.id, queued.step);
     }
 
-    Queued stop(Stop request) {
+    Nothing stop(Stop request) {
         propagations.stop(request.id(), request.keep());
-        return new Queued(request.id());
+        return new Nothing();
     }
 
     Sampled sample(Nothing request) {

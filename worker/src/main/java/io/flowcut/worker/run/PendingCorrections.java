@@ -1,5 +1,7 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.dataset.LabelRun;
+import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Storage;
@@ -20,31 +22,55 @@ public final class PendingCorrections {
     private PendingCorrections() {}
 
     /**
-     * Waits for a review that is running, and writes the labels for one that was killed. Where that fails, the earlier labels stay usable.
+     * Waits for a review that is running, and writes the labels for one that was killed. Where that fails, the earlier labels stay usable. Objects that wait for propagation are not waited for, since that needs a server and may take hours.
      *
      * @param out output folder of a labelling, or {@code s3://bucket/prefix}
      * @param notes is told what happens, a line at a time
+     * @return the number of these objects
      */
-    public static void finish(Supplier<FlowCutConfig> settings, String out, Consumer<String> notes)
+    public static int finish(Supplier<FlowCutConfig> settings, String out, Consumer<String> notes)
             throws InterruptedException {
-        if (Location.of(out)
-                .path()
-                .filter(folder -> !Files.isRegularFile(folder.resolve(OutputNames.IMPORT)))
+        Location root = Location.of(out);
+        if (root.path()
+                .filter(folder -> !Files.isRegularFile(folder.resolve(OutputNames.IMPORT))
+                        && (!Files.isDirectory(folder.resolve(OutputNames.REVIEW))
+                                || new WaitingObjects(new DiskFiles(false), root).count() == 0))
                 .isPresent()) {
-            return;
+            return 0;
         }
         FlowCutConfig config = settings.get();
         try (Storage storage = CorrectedOutput.storage(config, out)) {
             CorrectedOutput output = new CorrectedOutput(config, out, storage);
-            if (output.isUnfinished()) {
+            WaitingObjects waiting = new WaitingObjects(storage.files(), output.root());
+            if (output.isUnfinished() || overlooks(storage, output, waiting)) {
                 notes.accept(out + ": its latest corrections are written to the labels first");
                 try (CorrectedOutput.Writer writer = lock(output)) {
+                    // A review may have gone on while the lock was waited for.
+                    waiting = new WaitingObjects(storage.files(), output.root());
+                    if (overlooks(storage, output, waiting)) {
+                        writer.begin(output.start());
+                    }
                     writer.finish();
                 } catch (FlowCutException e) {
                     notes.accept(out + ": the labels lack their latest corrections: " + e.getMessage());
                 }
             }
+            if (waiting.count() > 0) {
+                notes.accept(
+                        out + ": marked objects that wait for propagation: " + waiting.count()
+                                + "; the labels lack them, and their frames are not complete until flowcut review --serve has finished them");
+            }
+            return waiting.count();
         }
+    }
+
+    /** Whether run.json calls frames complete for which objects wait. It may be older than they are, or of an earlier release. */
+    private static boolean overlooks(Storage storage, CorrectedOutput output, WaitingObjects waiting) {
+        return waiting.count() > 0
+                && LabelRun.find(storage.files(), output.root()).stream()
+                        .flatMap(run -> run.videos().stream())
+                        .anyMatch(video -> !waiting.complete(video.digest(), video.complete())
+                                .equals(video.complete()));
     }
 
     private static CorrectedOutput.Writer lock(CorrectedOutput output) throws InterruptedException {

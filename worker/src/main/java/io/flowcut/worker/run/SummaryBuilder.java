@@ -71,6 +71,7 @@ final class SummaryBuilder {
     RunSummary build(DatasetResult result, Storage storage, Location folder, Instant started, Instant ended) {
         ArtifactStore store = storage.artifacts();
         CompleteFrames complete = new CompleteFrames(storage.files(), folder, store);
+        WaitingObjects waiting = new WaitingObjects(storage.files(), folder);
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
         double seconds = Duration.between(started, ended).toMillis() / 1e3;
         return new RunSummary(
@@ -106,8 +107,10 @@ final class SummaryBuilder {
                 warnings(result, labelled),
                 result.failures(),
                 () -> StreamSupport.stream(labelled.spliterator(), false)
-                        .map(video ->
-                                video(video, Coverage.of(video.info(), store).ignored(), complete.of(video.info())))
+                        .map(video -> video(
+                                video,
+                                Coverage.of(video.info(), store).ignored(),
+                                waiting.complete(video.info().digest(), complete.of(video.info()))))
                         .iterator(),
                 new ConfigSchema().sections(config));
     }

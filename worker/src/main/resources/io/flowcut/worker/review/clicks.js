@@ -20,7 +20,7 @@ import { store } from "./store.js";
  *
  * @typedef {object} Work
  * @property {Job["kind"]} kind
- * @property {number} track the one that is mended or taken from, or 0
+ * @property {Card} [card] the track that is mended or taken from
  * @property {Prompt} prompt is replaced, never changed
  * @property {Prompt[]} earlier one for each click and box that can be taken back
  * @property {{prompt?: Prompt, id: string, runs: number[], rough: boolean}} answer the latest one
@@ -113,7 +113,7 @@ export class ClickTool {
     this.#player.pause();
     if (!card) this.#player.selected.clear();
     const prompt = this.#empty(video, kind === "MEND" ? track : 0);
-    this.#work = { kind, track, prompt, earlier: [], answer: { id: "", runs: [], rough: false }, cancelled: false };
+    this.#work = { kind, card, prompt, earlier: [], answer: { id: "", runs: [], rough: false }, cancelled: false };
     const titles = { ADD: "Add an object", MEND: `Mend track ${track}`, TAKE: `Take an object out of track ${track}` };
     find("#click-title").textContent = titles[kind];
     this.#change(() => prompt);
@@ -210,13 +210,13 @@ export class ClickTool {
   }
 
   /**
-   * Hands the object over. The person goes on at once, also while SAM takes its closer look.
+   * Hands the object over. The person goes on at once, also before SAM has answered.
    * @param {(frame: number, kind: Job["kind"]) => {first: number, end: number}} rangeAround
    */
   #queue(rangeAround) {
     const work = this.#work;
     if (!work) return;
-    const { kind, track, prompt } = work;
+    const { kind, card, prompt } = work;
     const range = rangeAround(prompt.frame, kind);
     if (prompt.frame < range.first || prompt.frame >= range.end) {
       return report("The marked range does not have the frame of the clicks.");
@@ -227,8 +227,8 @@ export class ClickTool {
     void store.mark(async () => {
       await work.asking;
       if (work.answer.prompt !== prompt || !work.answer.id) throw new Error("SAM sees no object there.");
-      return { video: prompt.video, answer: work.answer.id, kind, track, name, ...range };
-    });
+      return { video: prompt.video, answer: work.answer.id, kind, track: card?.id ?? 0, name, ...range };
+    }, card);
   }
 
   #show() {
@@ -245,7 +245,8 @@ export class ClickTool {
       const runs = isEmpty(prompt) || answer.prompt?.frame !== prompt.frame ? [] : answer.runs;
       player.draft = { replaces: prompt.track, frame: prompt.frame, runs, clicks: prompt.clicks, box: prompt.box };
       player.onBox = (box) => this.#add(({ video, track }) => ({ ...this.#empty(video, track), box }));
-      another.disabled = single.disabled = both.disabled = propagate.disabled = !runs.length;
+      another.disabled = !runs.length;
+      single.disabled = both.disabled = propagate.disabled = isEmpty(prompt) || (!asking && !runs.length);
       back.disabled = !work.earlier.length;
       both.hidden = kind !== "MEND";
       const through = kind === "MEND" ? "Propagate from here on" : "Propagate in the shot";

@@ -1,7 +1,7 @@
 // One video in the player, with the edits that need frames, and the places to look at first.
 import { clamp, element, find } from "../report/dom.js";
 import { Player } from "../report/player.js";
-import { get, report } from "./api.js";
+import { get, report, tell } from "./api.js";
 import { ClickTool } from "./clicks.js";
 import { button, caption, setOptions, videoOptions } from "./controls.js";
 import { Sample } from "./sample.js";
@@ -76,7 +76,10 @@ export class Editor {
     player.canvas.oncontextmenu = () => false;
     player.onClick = (point, event) => this.#point(point, event.shiftKey || event.button === 2);
     store.addEventListener("tracks", () => this.#follow());
-    store.addEventListener("status", () => this.#pointOut());
+    store.addEventListener("status", () => {
+      setOptions(this.#videos, videoOptions());
+      this.#pointOut();
+    });
   }
 
   /** The selected tracks, in the order in which they were selected. */
@@ -390,8 +393,11 @@ export class Editor {
     const { first, end, own, already } = this.#toComplete();
     const what = own ? `frames ${first + 1} to ${end}` : this.video;
     const text = `Marked ${what} as ${already ? "in" : ""}complete`;
-    if (await store.edit({ kind: "complete", first, end, complete: !already }, [], text, this.video))
+    const video = this.video ?? "";
+    if (await store.edit({ kind: "complete", first, end, complete: !already }, [], text, video)) {
       this.#player.range = undefined;
+      if (!already && store.waitingIn(video).length) tell(`${text}. Frames count once their queued objects are saved.`);
+    }
     this.#changed();
   }
 

@@ -1,6 +1,6 @@
 // The objects that wait for propagation, and the last ones that were saved.
 import { element, find } from "../report/dom.js";
-import { isOpen, outcome, store } from "./store.js";
+import { isOpen, outcome, store, taskOf } from "./store.js";
 
 /** @import { Job } from "./store.js" */
 
@@ -64,9 +64,8 @@ export class Queue {
   #fill(row, job) {
     const [show, keep, drop, progress, state] = row.children;
     const saved = job.state === "SAVED";
-    const doing = { ADD: "New object", MEND: `Mend track ${job.track}`, TAKE: `Take out of track ${job.track}` };
     row.className = job.state.toLowerCase();
-    show.textContent = saved ? outcome(job) : doing[job.kind];
+    show.textContent = saved ? outcome(job) : taskOf(job);
     Object.assign(show, { title: "Show it in the player", onclick: () => this.#onShow(job) });
     Object.assign(keep, {
       hidden: saved || job.state === "WAITING",

@@ -27,7 +27,7 @@ import { Refusal, get, post, report, tell } from "./api.js";
  * @property {Card[]} tracks
  * @property {number} complete the share of its frames that are marked as complete
  *
- * @typedef {object} Job a marked object, as Propagations.java has it
+ * @typedef {object} Job a marked object, as QueuedObject.java has it
  * @property {string} id
  * @property {string} video
  * @property {"ADD" | "MEND" | "TAKE"} kind
@@ -63,6 +63,10 @@ export const keyOf = (video, id) => `${id} ${video}`;
 /** @param {Job} job */
 export const isOpen = (job) => job.state === "WAITING" || job.state === "RUNNING";
 
+/** @param {Pick<Job, "kind" | "track">} job */
+export const taskOf = ({ kind, track }) =>
+  ({ ADD: "New object", MEND: `Mend track ${track}`, TAKE: `Take out of track ${track}` })[kind];
+
 /** @param {Job} job one that is saved */
 export function outcome({ kind, track, saved }) {
   if (kind === "MEND" && saved === track) return `Mended track ${saved}`;
@@ -75,14 +79,18 @@ export function outcome({ kind, track, saved }) {
  * A video with how far its review is.
  * @param {Cards} video
  */
-export function progressOf({ id, tracks, complete }) {
+export function progressOf(video) {
+  const { id, tracks, complete } = video;
+  if (isDone(video)) return `✓ ${id}`;
   const checked = `${tracks.filter((track) => track.checked).length}/${tracks.length}`;
-  if (isDone({ tracks, complete })) return `✓ ${id}`;
-  return `${id} · ${checked}${complete ? `, ${Math.floor(100 * complete)}% complete` : ""}`;
+  const waiting = store.waitingIn(id).length;
+  const more = waiting ? `, ${waiting} in the queue` : complete ? `, ${Math.floor(100 * complete)}% complete` : "";
+  return `${id} · ${checked}${more}`;
 }
 
-/** @param {Pick<Cards, "tracks" | "complete">} video */
-export const isDone = ({ tracks, complete }) => complete === 1 && tracks.every((track) => track.checked);
+/** @param {Cards} video */
+export const isDone = ({ id, tracks, complete }) =>
+  complete === 1 && tracks.every((track) => track.checked) && !store.waitingIn(id).length;
 
 /** Fires "tracks" when tracks have changed, "saved" with an object that this page marked, and "status" when anything else has changed. */
 class Store extends EventTarget {
@@ -108,8 +116,8 @@ class Store extends EventTarget {
    */
   #stale = new Set();
   /**
-   * The objects that this page has put into the queue, until they are saved.
-   * @type {Set<string>}
+   * The steps of the objects that this page has put into the queue, until they are saved.
+   * @type {Set<number>}
    */
   #marked = new Set();
   #epochs = 0;
@@ -121,6 +129,14 @@ class Store extends EventTarget {
       () => this.watch(),
       this.state?.changes.unread ? 300 : this.state?.pending || this.state?.queue.some(isOpen) ? 700 : 2000,
     );
+  }
+
+  /**
+   * The marked objects that the labels of a video still lack.
+   * @param {string} video
+   */
+  waitingIn(video) {
+    return (this.state?.queue ?? []).filter((job) => job.video === video && job.state !== "SAVED");
   }
 
   /**
@@ -144,16 +160,19 @@ class Store extends EventTarget {
       };
       /** @type {State} */
       const state = await send().catch(async (error) => {
-        if (error.status !== 409 || !tracks.length) throw error;
+        if (error.status !== 409) throw error;
         // The queue or another tab has changed the video. That is no obstacle if it left these tracks alone.
         const seen = tracks.map((track) => facts(this.#present(track)));
+        const waiting = this.waitingIn(videos[0]).length;
         await this.#poll();
         if (tracks.some((track, i) => facts(this.#present(track)) !== seen[i])) throw error;
+        // An edit without tracks is about all of them, so only the queue may have changed them.
+        if (!tracks.length && this.waitingIn(videos[0]).length >= waiting) throw error;
         return send();
       });
       this.undone = [];
       this.#take(state, videos);
-      this.#remember({ step: state.step, text, videos });
+      this.done.push({ step: state.step, text, videos });
       tell(text);
     });
   }
@@ -168,24 +187,19 @@ class Store extends EventTarget {
     throw new Refusal(409, `Nothing was saved: track ${track.id} of ${track.video} has changed in the meantime.`);
   }
 
-  /** @param {Step} step */
-  #remember(step) {
-    this.done = [...this.done, step].sort((a, b) => a.step - b.step);
-  }
-
   /**
-   * Puts an object into the queue of propagations, or reports why not.
-   * @param {() => Promise<object>} request as Marked.java has it, once SAM has drawn its mask
+   * Puts an object into the queue of propagations, or reports why not. Later edits wait for that, since the server has to know of it.
+   * @param {() => Promise<Pick<Job, "video" | "kind" | "track">>} request as Marked.java has it, once SAM has drawn its mask
+   * @param {Card} [track] the one that it mends or takes from, as the person saw it
    */
-  async mark(request) {
-    // Edits do not wait behind SAM, but the page must not be closed meanwhile.
-    this.saving++;
-    this.dispatchEvent(new Event("status"));
-    const [asked] = await Promise.allSettled([request()]);
-    this.saving--;
+  mark(request, track) {
     return this.#save(async () => {
-      if (asked.status === "rejected") throw asked.reason;
-      this.#marked.add((await post("propagate", asked.value)).id);
+      const object = await request();
+      if (track) this.#present(track);
+      const { step } = await post("propagate", object);
+      this.#marked.add(step);
+      this.undone = [];
+      this.done.push({ step, text: taskOf(object), videos: [object.video] });
       await this.#poll();
     });
   }
@@ -195,10 +209,17 @@ class Store extends EventTarget {
    * @param {Job} job
    * @param {boolean} keep whether its masks so far are saved
    */
-  stop({ id }, keep) {
+  stop({ id, video, step }, keep) {
     return this.#save(async () => {
-      await post("stop", { id, keep });
       await this.#poll();
+      const waited = this.waitingIn(video).some((job) => job.id === id);
+      const complete = this.videos.get(video)?.complete ?? 0;
+      await post("stop", { id, keep });
+      if (waited && !keep) this.done = this.done.filter((one) => one.step !== step);
+      await this.#poll();
+      if ((this.videos.get(video)?.complete ?? 0) < complete) {
+        tell("The frames that lack this object are no longer marked as complete.", true);
+      }
     });
   }
 
@@ -226,6 +247,8 @@ class Store extends EventTarget {
     });
     from.pop();
     to.push({ ...last, step: state.step });
+    this.#marked.delete(last.step);
+    if (state.queue.some((job) => job.step === state.step)) this.#marked.add(state.step);
     this.#take(state, last.videos);
     tell(`${word}: ${last.text}`);
   }
@@ -277,8 +300,10 @@ class Store extends EventTarget {
   #take(state, own) {
     const { whole, videos, unread } = state.changes;
     const finished = this.state?.changes.unread !== 0 && !unread;
-    const saved = state.queue.filter((job) => job.state === "SAVED" && this.#marked.delete(job.id));
-    const propagated = [...saved, ...(this.state?.queue.filter(isOpen) ?? [])].map((job) => job.video);
+    const saved = state.queue.filter((job) => job.state === "SAVED" && this.#marked.delete(job.step));
+    const propagated = [...saved, ...(this.state?.queue.filter((job) => job.state !== "SAVED") ?? [])].map(
+      (job) => job.video,
+    );
     this.state = state;
     if (whole) this.#stale = new Set(this.videos.keys());
     let changed = false;
@@ -300,7 +325,7 @@ class Store extends EventTarget {
     }
     if (changed || finished) this.dispatchEvent(new Event("tracks"));
     for (const job of saved) {
-      this.#remember({ step: job.step, text: outcome(job), videos: [job.video] });
+      for (const one of this.done) if (one.step === job.step) one.text = outcome(job);
       this.dispatchEvent(new CustomEvent("saved", { detail: job }));
     }
     return foreign;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The masks in a YouTube-VIS file of FlowCut, one by one. */
 final class Labels {
@@ -38,6 +39,13 @@ final class Labels {
 
     static Rle rle(JsonNode mask) {
         return Json.COMPACT.convertValue(mask, Rle.class);
+    }
+
+    /** The masks of one track, by frame. */
+    static Map<Integer, Rle> masks(Path path, String video, int track) throws IOException {
+        return read(path).stream()
+                .filter(mask -> mask.video().equals(video) && mask.track() == track)
+                .collect(Collectors.toMap(Mask::frame, Mask::pixels));
     }
 
     /** Those of segments have the frame numbers of their videos. */

@@ -2,16 +2,12 @@ package io.flowcut.worker.review;
 
 import static io.flowcut.worker.review.Reviewed.FIRST;
 import static io.flowcut.worker.review.Reviewed.SECOND;
-import static io.flowcut.worker.review.Reviewed.succeed;
 import static io.flowcut.worker.review.Reviewed.tracks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.models.hub.HubOptions;
-import io.flowcut.activities.models.hub.HuggingFaceHub;
-import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.worker.service.ProgramProcess;
@@ -19,7 +15,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -328,24 +323,6 @@ class ReviewPageTest {
         browser.await("#estimate", "The precision of the tracks is 75% (95% interval 30% to 96%, from 4 tracks).");
     }
 
-    /** The setting of a model cache that has SAM. */
-    private static String sam() {
-        String setting = "models.cache=" + withSam;
-        if (withSam.toFile().list().length == 0) {
-            String sam = "facebook/sam2.1-hiera-tiny";
-            // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
-            // cache.
-            new HuggingFaceHub(HubOptions.of(System.getenv()))
-                    .fetch(
-                            sam,
-                            "main",
-                            List.of("config.json", "preprocessor_config.json", "model.safetensors"),
-                            Progress.NONE);
-            succeed("models", "add", sam, "--set", setting);
-        }
-        return setting;
-    }
-
     private static void click(Rle object, boolean negative) throws Exception {
         double[] place = middle(object);
         browser.clickFrame(place[0], place[1], negative);
@@ -356,20 +333,6 @@ class ReviewPageTest {
         browser.await("#editor:not(.thinking) #propagate:enabled", "Propagate");
     }
 
-    /** Each frame gets the whole patience, since PyTorch is very slow on a busy machine. */
-    private static void awaitSaved(Reviewed review, int objects) throws Exception {
-        for (JsonNode queue = review.state().get("queue");
-                !Collections.nCopies(objects, "SAVED").equals(queue.findValuesAsText("state"));
-                queue = review.state().get("queue")) {
-            JsonNode before = queue;
-            assertThat(queue.findValuesAsText("problem")).allMatch(String::isEmpty);
-            Reviewed.await(
-                    "progress after " + before,
-                    () -> !review.state().get("queue").equals(before));
-        }
-        review.awaitLabels();
-    }
-
     /** The latest prompt that the page has sent, and the mask that it got for it. */
     private static JsonNode lastAnswer() throws IOException {
         return Json.COMPACT.readTree(String.valueOf(browser.run("return JSON.stringify(window.last)")));
@@ -378,7 +341,7 @@ class ReviewPageTest {
     @Test
     void aDraggedBoxIsAPromptAChosenAnswerIsRefinedAndUndoTakesClicksBack() throws Exception {
         Rle hexagon = mask(2, 0);
-        try (Reviewed review = open(sam())) {
+        try (Reviewed review = open(Reviewed.sam(withSam))) {
             browser.run("""
 const ask = fetch;
 window.fetch = async (url, options) => {
@@ -426,7 +389,7 @@ window.fetch = async (url, options) => {
         Rle square = mask(1, 0);
         Rle hexagon = mask(2, 0);
         List<Rle> atTheEnd = List.of(mask(1, 5), mask(2, 5));
-        List<String> serve = List.of("review", out.toString(), "--serve", "--set", sam());
+        List<String> serve = List.of("review", out.toString(), "--serve", "--set", Reviewed.sam(withSam));
         try (ProgramProcess killed =
                 ProgramProcess.start(folder, "killed", Map.of(), serve).await("http://127")) {
             Reviewed review = new Reviewed(ReviewBesideRunsTest.address(killed));
@@ -450,8 +413,8 @@ window.fetch = async (url, options) => {
                 killed.kill();
             }
         }
-        try (Reviewed review = new Reviewed(out.toString(), sam())) {
-            awaitSaved(review, 1);
+        try (Reviewed review = new Reviewed(out.toString(), Reviewed.sam(withSam))) {
+            review.awaitSaved(1);
             assertThat(tracks(annotations, FIRST)).containsOnlyKeys(1, 2);
             assertThat(mask(1, 5).iou(atTheEnd.get(0))).isGreaterThan(0.7);
             assertThat(mask(2, 5).iou(atTheEnd.get(1))).isGreaterThan(0.8);
@@ -464,7 +427,7 @@ window.fetch = async (url, options) => {
         Rle square = mask(1, 4);
         Rle atTheEnd = mask(2, 5);
         Rle both = Rle.merge(List.of(mask(1, 3), mask(2, 3)), false);
-        try (Reviewed review = open(sam())) {
+        try (Reviewed review = open(Reviewed.sam(withSam))) {
             review.edit(new Edit.Join(), FIRST, 1, 2);
             browser.awaitCount(".tile", 3);
             play(FIRST, 1);
@@ -473,9 +436,100 @@ window.fetch = async (url, options) => {
             browser.type("m");
             click(square, true);
             browser.type(Keys.ENTER);
-            awaitSaved(review, 1);
+            review.awaitSaved(1);
             assertThat(mask(1, 3)).isEqualTo(both);
             assertThat(mask(1, 5).iou(atTheEnd)).isGreaterThan(0.8);
+        }
+    }
+
+    @Test
+    void keysThatArePressedBeforeSamAnswersTakeEffectInTheirOrder() throws Exception {
+        Rle square = mask(1, 5);
+        Rle hexagon = mask(2, 0);
+        try (Reviewed review = open(Reviewed.sam(withSam))) {
+            browser.run("""
+const ask = fetch;
+const held = new Promise((resolve) => (window.answer = resolve));
+window.fetch = async (url, options) => (url === 'api/mask' && await held, ask(url, options));""");
+            play(FIRST, 2);
+            browser.type("0", "d");
+            browser.awaitCount(".track", 1);
+            browser.await("#whole", "1.0×");
+            double[] place = middle(hexagon);
+            browser.type("c");
+            clickOnceShown(place);
+            browser.type(Keys.ENTER, "c");
+            clickOnceShown(place);
+            // Takes the second object back, and not the deletion.
+            browser.type(Keys.ENTER, "z");
+
+            browser.type(Keys.ARROW_DOWN, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT);
+            browser.await("#frame", "(5/6)");
+            browser.type("m");
+            clickOnceShown(middle(mask(1, 4)));
+            browser.type(Keys.ENTER, "s", "k");
+            browser.run("answer()");
+
+            browser.await("#complete", "Mark the video as incomplete");
+            review.awaitSaved(2);
+            browser.await("#progress", "1 of 2 videos complete");
+        }
+        assertThat(tracks(annotations, FIRST)).containsOnlyKeys(1, 2);
+        assertThat(List.of(seen(1), seen(2))).containsOnly("xxxxxx");
+        assertThat(mask(1, 5).iou(square)).isGreaterThan(0.7);
+        assertThat(mask(2, 0).iou(hexagon)).isGreaterThan(0.8);
+    }
+
+    /** The page takes no click while it loads its frame. */
+    private static void clickOnceShown(double[] place) throws Exception {
+        Reviewed.await("a click", () -> {
+            browser.clickFrame(place[0], place[1], false);
+            return !browser.texts("#back:enabled").isEmpty();
+        });
+    }
+
+    @Test
+    void undoingAnObjectThatWaitsLeavesEarlierEditsAndCompleteFramesAsTheyWere() throws Exception {
+        Rle hexagon = mask(2, 0);
+        try (Reviewed review = open(Reviewed.sam(withSam))) {
+            play(FIRST, 2);
+            browser.type("0", "d", "k");
+            browser.await("#progress", "1 of 2 videos complete");
+            review.awaitLabels();
+            try (FileChannel lock = FileChannel.open(out.resolve(OutputNames.LOCK), StandardOpenOption.WRITE)) {
+                lock.lock();
+                browser.type("c");
+                click(hexagon, false);
+                browser.type(Keys.ENTER);
+                browser.await("#videos", "1 in the queue");
+                browser.await("#progress", "0 of 2 videos complete");
+                browser.type("z");
+                browser.awaitCount("#queue li", 0);
+                browser.typeWithShift("z");
+                browser.awaitCount("#queue li", 1);
+                browser.type("z");
+                browser.awaitCount("#queue li", 0);
+            }
+            browser.await("#progress", "1 of 2 videos complete");
+        }
+        assertThat(tracks(annotations, FIRST)).containsOnlyKeys(1);
+        assertThat(Labels.json(out.resolve("run.json")).at("/videos/0/complete"))
+                .hasToString("[{\"first\":0,\"end\":6}]");
+    }
+
+    @Test
+    void thePageSaysWhatWaitsForAnObjectInTheQueue() throws Exception {
+        Reviewed.leaveInQueue(out, "a", Marked.Kind.MEND, 1, 0, 6, Map.of(0, mask(1, 0)));
+        try (Reviewed review = open()) {
+            play(FIRST, 1);
+            browser.type(Keys.ARROW_RIGHT, "s");
+            browser.await("#toast", "SAM is mending track 1");
+            browser.type("k");
+            browser.await("#complete", "Mark the video as incomplete");
+            browser.await("#videos", "1 in the queue");
+            assertThat(browser.texts("#progress").get(0)).contains("0 of 2 videos complete");
+            browser.click("#queue .drop");
+            browser.await("#complete", "Mark the video as complete");
         }
     }
 }

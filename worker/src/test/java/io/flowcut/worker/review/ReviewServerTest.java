@@ -173,6 +173,35 @@ class ReviewServerTest {
     }
 
     @Test
+    void tracksOfGivenMasksAreCheckedOnThePageAsInTheLabels() throws Exception {
+        Path given = folder.resolve("given");
+        Outputs.Run run = Outputs.label(
+                out.resolve("frames/" + FIRST).toString(),
+                given.toString(),
+                "--prompts",
+                out.resolve("masks/" + FIRST).toString(),
+                "--set",
+                Reviewed.sam(folder.resolve("models")));
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(tracks(given.resolve("annotations.json"), FIRST).values())
+                .hasSize(2)
+                .allMatch(track -> track.get("checked").asBoolean());
+        try (Reviewed review = new Reviewed(given.toString())) {
+            Reviewed.await(
+                    "all tracks", () -> review.state().at("/changes/unread").asInt() == 0);
+            assertThat(review.state().at("/changes/videos/0/tracks").findValuesAsText("checked"))
+                    .containsExactly("true", "true");
+            assertThat(review.video(FIRST).get("tracks").findValuesAsText("checked"))
+                    .containsExactly("object", "object");
+        }
+        try (Reviewed review = serve()) {
+            assertThat(review.video(FIRST).get("tracks").findValues("checked"))
+                    .as("the score 1 alone does not say so")
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void undoingEveryEditGivesTheSameLabelsByteForByte() throws Exception {
         byte[] before = Files.readAllBytes(annotations);
         try (Reviewed review = serve()) {

@@ -3,6 +3,11 @@ package io.flowcut.worker.review;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.models.hub.HubOptions;
+import io.flowcut.activities.models.hub.HuggingFaceHub;
+import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -12,8 +17,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +82,43 @@ final class Reviewed implements AutoCloseable {
         Outputs.Run run = Outputs.run(List.of(arguments));
         assertThat(run.exitCode()).as(run.err()).isZero();
         return run;
+    }
+
+    /** The setting of a model cache that has SAM. */
+    static String sam(Path cache) {
+        String setting = "models.cache=" + cache;
+        if (!Files.exists(cache.resolve("sam2.1-hiera-tiny"))) {
+            String sam = "facebook/sam2.1-hiera-tiny";
+            // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
+            // cache.
+            new HuggingFaceHub(HubOptions.of(System.getenv()))
+                    .fetch(
+                            sam,
+                            "main",
+                            List.of("config.json", "preprocessor_config.json", "model.safetensors"),
+                            Progress.NONE);
+            succeed("models", "add", sam, "--set", setting);
+        }
+        return setting;
+    }
+
+    /** Writes an object of the first video into the queue, as a server of 31aa8f7f leaves it when it is killed. */
+    static void leaveInQueue(
+            Path out, String id, Marked.Kind kind, int track, int first, int end, Map<Integer, Rle> masks)
+            throws IOException {
+        String digest =
+                Labels.json(out.resolve("run.json")).at("/videos/0/digest").asText();
+        List<TrackMask> marks = kind == Marked.Kind.ADD
+                ? List.of()
+                : List.of(new TrackMask(
+                        first,
+                        Labels.masks(out.resolve("annotations.json"), FIRST, track)
+                                .get(first),
+                        1));
+        Marked marked = new Marked(FIRST, digest, kind, track, marks, "", first, first, end);
+        Path queue = Files.createDirectories(out.resolve(".flowcut/review/queue"));
+        Files.write(
+                queue.resolve(id + ".json"), Json.bytes(Map.of("marked", marked, "masks", masks, "backwards", false)));
     }
 
     /** The tracks of a video in a YouTube-VIS file, by their number. */
@@ -148,6 +192,18 @@ final class Reviewed implements AutoCloseable {
 
     void awaitLabels() throws Exception {
         await("the labels", () -> !state().get("pending").asBoolean());
+    }
+
+    /** Each frame gets the whole patience, since PyTorch is very slow on a busy machine. */
+    void awaitSaved(int objects) throws Exception {
+        for (JsonNode queue = state().get("queue");
+                !Collections.nCopies(objects, "SAVED").equals(queue.findValuesAsText("state"));
+                queue = state().get("queue")) {
+            JsonNode before = queue;
+            assertThat(queue.findValuesAsText("problem")).allMatch(String::isEmpty);
+            await("progress after " + before, () -> !state().get("queue").equals(before));
+        }
+        awaitLabels();
     }
 
     @Override

@@ -31,7 +31,15 @@ public final class ClickTracker implements AutoCloseable {
     public record Clicks(int frame, List<Click> points, List<Click> box, Optional<Rle> earlier, int choice) {}
 
     /** @param rough whether a closer look, which takes about a second, would give a finer mask */
-    public record Answer(Rle mask, boolean rough) {}
+    public record Answer(Rle mask, SoftMask soft, boolean rough) {}
+
+    /**
+     * An object in one frame.
+     *
+     * @param mask at any size
+     * @param soft of the answer that gave the mask, where that is known
+     */
+    public record Seen(int frame, Rle mask, Optional<SoftMask> soft) {}
 
     /**
      * @param name of the model in the cache, or its folder
@@ -53,12 +61,27 @@ public final class ClickTracker implements AutoCloseable {
      * @param quick whether a rough mask will do
      */
     public Optional<Answer> mask(Clicks clicks, boolean quick) {
-        return seed(clicks, quick).map(seed -> new Answer(seed.mask(), quick && choice.isRough(seed)));
+        return seed(clicks, quick)
+                .map(seed ->
+                        new Answer(seed.mask(), SoftMask.of(seed, model.identity()), quick && choice.isRough(seed)));
     }
 
-    /** Begins to carry a mask of any size through a range, which includes its frame. */
-    public Propagation propagate(int frame, Rle mask, FrameRange range) {
-        return new Propagation(search, choice.given(frame, mask.resized(width, height)), range);
+    /**
+     * Begins to carry an object through a range.
+     *
+     * @param seed says which object is meant
+     * @param from where it was seen last, which is in the range; at first that is the seed
+     */
+    public Propagation propagate(Seen seed, Seen from, FrameRange range) {
+        SamMask meant = known(seed);
+        return new Propagation(search, meant, from.frame() == seed.frame() ? meant : known(from), range);
+    }
+
+    private SamMask known(Seen seen) {
+        return seen.soft()
+                .filter(soft -> soft.model().equals(model.identity()))
+                .map(soft -> soft.in(seen.frame(), search.crops()))
+                .orElseGet(() -> choice.given(seen.frame(), seen.mask().resized(width, height)));
     }
 
     private Optional<SamMask> seed(Clicks clicks, boolean quick) {

@@ -8,6 +8,7 @@ public final class Propagation {
 
     private final ObjectSearch search;
     private final SamMask seed;
+    private final SamMask start;
     private final FrameRange range;
     private ObjectFollower follower;
     private int direction = 1;
@@ -16,27 +17,32 @@ public final class Propagation {
     /** @param mask empty where the object is not seen */
     public record Step(int frame, Rle mask) {}
 
-    Propagation(ObjectSearch search, SamMask seed, FrameRange range) {
+    /**
+     * @param seed says which object is meant
+     * @param start its mask in the frame at which this begins
+     */
+    Propagation(ObjectSearch search, SamMask seed, SamMask start, FrameRange range) {
         this.search = search;
         this.seed = seed;
+        this.start = start;
         this.range = range;
-        follower = new ObjectFollower(search, seed, seed, 0);
-        frame = seed.frame();
+        follower = new ObjectFollower(search, seed, start, 0);
+        frame = start.frame();
     }
 
     /** The number of frames that are still to do; it is done at 0. */
     public int remaining() {
-        return direction > 0 ? range.end() - frame + seed.frame() - range.first() : frame - range.first() + 1;
+        return direction > 0 ? range.end() - frame + start.frame() - range.first() : frame - range.first() + 1;
     }
 
-    /** The next frame, while some remain; the first is that of the clicks. */
+    /** The next frame, while some remain; the first is that of the start. */
     public Step next() {
-        SamMask found = frame == seed.frame() ? seed : follower.next(frame);
+        SamMask found = frame == start.frame() ? start : follower.next(frame);
         frame += direction;
         if (direction > 0 && (frame == range.end() || follower.isLost())) {
             direction = -1;
-            frame = seed.frame() - 1;
-            follower = new ObjectFollower(search, seed, seed, 0);
+            frame = start.frame() - 1;
+            follower = new ObjectFollower(search, seed, start, 0);
         } else if (follower.isLost()) {
             frame = range.first() - 1;
         }

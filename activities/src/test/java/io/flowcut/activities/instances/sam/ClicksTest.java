@@ -5,11 +5,14 @@ import static io.flowcut.activities.instances.sam.Rectangles.drawn;
 import static io.flowcut.activities.instances.sam.Rectangles.proposal;
 import static io.flowcut.activities.instances.sam.Rectangles.rectangle;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
+import io.flowcut.activities.storage.Json;
 import io.flowcut.workflows.video.FrameRange;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,9 +75,25 @@ class ClicksTest {
         assertThat(chosen(new Click(0.5f, 0.2f, false), Optional.of(BOTH), 0)).isEqualTo(HORSE);
     }
 
+    @Test
+    void aStoredAnswerKeepsItsMaskAndHowSureSamWasOfTheRest() throws IOException {
+        Proposal answer = proposal(RIDER, 0.9f);
+        HORSE.forEachPixel(pixel -> answer.logits()[pixel] = -0.01f - pixel % 7);
+        SamMask mask = crops.mask(crops.whole(3), answer);
+
+        SamMask stored = Json.COMPACT
+                .readValue(Json.bytes(SoftMask.of(mask, "sam")), SoftMask.class)
+                .in(3, crops);
+
+        assertThat(stored.crop()).isEqualTo(mask.crop());
+        assertThat(stored.mask()).isEqualTo(RIDER);
+        assertThat(stored.proposal().logits()).containsExactly(answer.logits(), within(0.07f));
+    }
+
     private List<Integer> visited(int from, FrameRange range, IntPredicate seen) {
+        SamMask seed = drawn(from, HORSE);
         Propagation propagation =
-                new Propagation(new ObjectSearch(new Answers(List.of(), seen), crops), drawn(from, HORSE), range);
+                new Propagation(new ObjectSearch(new Answers(List.of(), seen), crops), seed, seed, range);
         assertThat(propagation.remaining()).isEqualTo(range.size());
         List<Integer> frames = new ArrayList<>();
         while (propagation.remaining() > 0) {
