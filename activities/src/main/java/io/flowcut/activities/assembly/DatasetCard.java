@@ -5,8 +5,10 @@ import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
+import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,20 +27,24 @@ final class DatasetCard {
     private final String digest;
     private final Set<String> labelledBy;
     private final Map<String, Estimate> estimates;
+    private final boolean corrected;
+    private final LeftOut leftOut;
     private final Map<String, Map<String, Object>> statistics;
 
     /**
      * @param statistics values of each side of the split, by its name
      * @param labelledBy the methods that made the labels
-     * @param estimates from reviews, by the URI of their labels
      */
     DatasetCard(
             WriteRequest request,
             String digest,
             Map<String, Map<String, Object>> statistics,
             Set<String> labelledBy,
-            Map<String, Estimate> estimates) {
-        this.estimates = estimates;
+            Reviews reviews,
+            LeftOut leftOut) {
+        estimates = reviews.estimates();
+        corrected = reviews.haveCorrections();
+        this.leftOut = leftOut;
         this.labelledBy = labelledBy;
         this.request = request;
         this.digest = digest;
@@ -121,13 +127,14 @@ final class DatasetCard {
 
             """);
         text.append("# ").append(request.name()).append("\n\n");
-        text.append("Training segments for video instance segmentation, made by FlowCut (arXiv 2505.13174)"
-                        + supervision()
-                        + ": frames of a video at most ")
+        text.append("Training segments for video instance segmentation, made by FlowCut (arXiv 2505.13174) ")
+                .append(supervision())
+                .append(".\n\nA segment is two frames of a video at most ")
                 .append(config.maxGap())
-                .append(" apart, with the masks of every object that is found in both.\n\n")
+                .append(" apart with the masks of their objects, or one frame twice where it has no such partner.")
+                .append(" Objects are counted in each frame, and instances in each segment.\n\n")
                 .append("| | train | val |\n|---|---|---|\n");
-        for (String row : List.of("videos", "segments", "instances", "meanScore")) {
+        for (String row : List.of("videos", "frames", "objects", "segments", "instances", "meanScore")) {
             text.append("| ")
                     .append(row.equals("meanScore") ? "mean score" : row)
                     .append(" | ")
@@ -158,6 +165,7 @@ final class DatasetCard {
                 config.valShare(),
                 config.seed(),
                 digest));
+        text.append("\nMasks that people drew or checked are not filtered. Left out: " + leftOut.text() + ".\n");
         text.append("\n"
                 + "## Limits\n\n"
                 + limits() + "The frames are not part of the"
@@ -165,13 +173,25 @@ final class DatasetCard {
         return text.toString();
     }
 
+    /** Every way in which human annotation came into the labels. */
     private String supervision() {
+        List<String> ways = new ArrayList<>();
         if (labelledBy.contains(AnnotatedSelector.LABELLED_BY)) {
-            return " with the masks of annotated datasets";
+            ways.add("the masks of annotated datasets");
         }
-        return labelledBy.stream().anyMatch(PipelineConfig::isSupervised)
-                ? " with networks that learned from human annotation"
-                : " with no human annotation";
+        if (labelledBy.stream().anyMatch(PipelineConfig::hasPrompts)) {
+            ways.add("labels that were given as prompts");
+        }
+        if (corrected) {
+            ways.add("corrections that people made");
+        }
+        if (labelledBy.stream().anyMatch(PipelineConfig::isSupervised)) {
+            ways.add("networks that learned from human annotation");
+        }
+        if (labelledBy.stream().anyMatch(PipelineConfig::hasTrainedModel)) {
+            ways.add("a trained model, whose own dataset may have had human annotation");
+        }
+        return ways.isEmpty() ? "with no human annotation" : "with " + String.join(", and with ", ways);
     }
 
     private String limits() {
@@ -179,19 +199,21 @@ final class DatasetCard {
                 .filter(method -> !method.equals(AnnotatedSelector.LABELLED_BY))
                 .toList();
         boolean mixed = methods.size() < labelledBy.size();
-        String given = mixed
-                ? "The masks of annotated datasets are taken as they are, without these filters; an image is a segment of one frame twice. "
-                : "";
+        String given = mixed ? "The masks of annotated datasets are taken as they are, without these filters. " : "";
         if (methods.isEmpty()) {
             return given;
         }
-        return given + (mixed ? "The other labels" : "The labels") + " are the output of an algorithm: "
+        return given + (mixed ? "The other labels" : "The labels") + " are the output of an algorithm"
+                + (corrected ? ", where people did not correct them: " : ": ")
                 + methods.stream().map(DatasetCard::limit).distinct().sorted().collect(Collectors.joining("; ")) + ". ";
     }
 
     private static String limit(String method) {
-        if (method.startsWith(PipelineConfig.PROMPTS)) {
+        if (PipelineConfig.hasPrompts(method)) {
             return "they show the objects that were given as prompts, and others may be missing";
+        }
+        if (PipelineConfig.hasTrainedModel(method)) {
+            return "they show what a trained model found, and objects unlike those of its dataset may be missing";
         }
         return method.startsWith(PipelineConfig.DETECTOR)
                 ? "they show what a detector found, and small or hidden objects may be missing"

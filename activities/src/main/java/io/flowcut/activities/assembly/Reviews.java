@@ -3,6 +3,7 @@ package io.flowcut.activities.assembly;
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.dataset.Estimate;
 import io.flowcut.activities.dataset.LabelRun;
+import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
@@ -20,6 +21,7 @@ final class Reviews {
     private final Map<List<String>, List<FrameRange>> complete = new HashMap<>();
 
     private final Map<String, Estimate> estimates = new TreeMap<>();
+    private boolean corrected;
 
     Reviews(FileSystem files, List<SegmentSelection> selections) {
         for (SegmentSelection selection : selections) {
@@ -27,6 +29,7 @@ final class Reviews {
             // An annotated dataset may be a single file.
             if (files.stat(folder).filter(FileSystem.Entry::folder).isPresent()) {
                 LabelRun.find(files, folder).ifPresent(run -> {
+                    corrected = corrected || CheckedTracks.correctsAny(files, folder, run.videos());
                     Optional.ofNullable(run.estimate()).ifPresent(one -> estimates.put(selection.labels(), one));
                     run.videos().stream()
                             .filter(video -> !video.complete().isEmpty())
@@ -51,6 +54,11 @@ final class Reviews {
                 .distinct()
                 .sorted(Comparator.comparingInt(FrameRange::first).thenComparingInt(FrameRange::end))
                 .toList();
+    }
+
+    /** Whether people corrected or accepted any of the labels. */
+    boolean haveCorrections() {
+        return corrected;
     }
 
     /** By the URI of their labels. */

@@ -15,14 +15,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * Stage 2's filters (FlowCut, arXiv 2505.13174, section 3.2: frames at most four apart, masks that match with an IoU
- * above 0.5, here also after alignment), and those on quality and size. Segments of a video whose objects have the very masks of an earlier one,
- * as in a video that stands still, count once. Segments come video by video.
+ * above 0.5, here also after alignment), and those on quality and size. What people checked is not filtered.
+ * Segments come video by video.
  */
 final class SegmentFilter {
     private final AssemblyConfig config;
+    private final boolean prompted;
     /** Digests alone, for the masks of a long video do not fit in memory. */
     private final Set<String> seen = new HashSet<>();
 
@@ -35,7 +37,16 @@ final class SegmentFilter {
     private long empty;
     private long duplicates;
 
-    SegmentFilter(AssemblyConfig config) {
+    /** What the filters on quality and size say about an object. */
+    enum Verdict {
+        KEPT,
+        LOW_SCORE,
+        SMALL
+    }
+
+    /** @param prompted whether the tracks were made from prompts */
+    SegmentFilter(AssemblyConfig config, boolean prompted) {
+        this.prompted = prompted;
         this.config = config;
     }
 
@@ -60,10 +71,9 @@ final class SegmentFilter {
                 return Optional.empty();
             }
         }
-        boolean whole = frames.stream().allMatch(frame -> Coverage.has(complete, frame));
         List<Segment.SegmentObject> kept = new ArrayList<>();
         for (Segment.SegmentObject object : segment.objects()) {
-            if (whole || passes(object)) {
+            if (passes(object, frames)) {
                 kept.add(object);
             }
         }
@@ -71,11 +81,14 @@ final class SegmentFilter {
             empty++;
             return Optional.empty();
         }
-        if (!seen.add(digest(kept))) {
-            duplicates++;
-            return Optional.empty();
-        }
         return Optional.of(new Segment(frames, kept));
+    }
+
+    /** Segments of a video whose objects have the very masks of an earlier one, as in a video that stands still, count once. */
+    boolean isNew(Segment segment) {
+        boolean first = seen.add(digest(segment.objects()));
+        duplicates += first ? 0 : 1;
+        return first;
     }
 
     private static String digest(List<Segment.SegmentObject> objects) {
@@ -89,26 +102,38 @@ final class SegmentFilter {
         return digest.hex();
     }
 
-    private boolean passes(Segment.SegmentObject object) {
+    private boolean passes(Segment.SegmentObject object, List<Integer> frames) {
+        Verdict verdict = judge(object, frames);
+        boolean passes = verdict == Verdict.KEPT && matches(object);
+        score += verdict == Verdict.LOW_SCORE ? 1 : 0;
+        area += verdict == Verdict.SMALL ? 1 : 0;
+        iou += verdict == Verdict.KEPT && !passes ? 1 : 0;
+        return passes;
+    }
+
+    Verdict judge(Segment.SegmentObject object, List<Integer> frames) {
+        if (object.isTrue() || frames.stream().allMatch(frame -> Coverage.has(complete, frame))) {
+            return Verdict.KEPT;
+        }
         if (object.score() < config.minScore()) {
-            score++;
-            return false;
+            return Verdict.LOW_SCORE;
         }
-        Rle previous = object.masks().get(0);
-        for (Rle mask : object.masks()) {
-            if (mask.area() == 0 || mask.area() < config.minArea() * mask.width() * mask.height()) {
-                area++;
-                return false;
-            }
-        }
-        for (Rle mask : object.masks().subList(1, object.masks().size())) {
-            if (!(new MaskMatcher(config.minIou()).alignedIou(previous, mask) > config.minIou())) {
-                iou++;
-                return false;
-            }
-            previous = mask;
-        }
-        return true;
+        boolean small = object.masks().stream()
+                .anyMatch(mask -> mask.area() == 0 || mask.area() < config.minArea() * mask.width() * mask.height());
+        return small ? Verdict.SMALL : Verdict.KEPT;
+    }
+
+    /** Whether the masks of an object can be trusted to show the same thing. */
+    boolean matches(Segment.SegmentObject object) {
+        List<Rle> masks = object.masks();
+        MaskMatcher matcher = new MaskMatcher(config.minIou());
+        return hasGivenIdentity(object)
+                || IntStream.range(1, masks.size())
+                        .allMatch(i -> matcher.alignedIou(masks.get(i - 1), masks.get(i)) > config.minIou());
+    }
+
+    boolean hasGivenIdentity(Segment.SegmentObject object) {
+        return prompted || object.isTrue();
     }
 
     Dropped dropped() {

@@ -1,7 +1,6 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
-import io.flowcut.activities.dataset.Coverage;
 import io.flowcut.activities.dataset.LabelFiles;
 import io.flowcut.activities.dataset.LabelRun;
 import io.flowcut.activities.matching.Segment;
@@ -10,25 +9,28 @@ import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
+import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Filters the segments of one labelling run into the store. They are streamed; of a video its segments' hashes are held.
- * The selection is named by the digest of segments.json and the filters, so that it is made once.
+ * Selects the segments of one labelling run into the store, from its pairs of frames and its tracks. They are streamed; of a video its
+ * segments' hashes are held. The selection is named by the digests of the label files and by the filters, so that it is made once.
  */
 final class SegmentSelector {
     private static final String STEP = "select";
     /** To be raised when the selection changes for the same segments. */
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
 
     /**
      * A segment that passed the filters.
@@ -51,6 +53,8 @@ final class SegmentSelector {
         AssemblyConfig config = request.config();
         String key = StepKey.of(STEP, VERSION)
                 .input(run.digests().segments())
+                .input(run.digests().dataset())
+                .input(run.labelledBy())
                 .input(request.labels())
                 .input(run.videos().stream()
                         .map(video -> video.uri() + " " + Json.text(video.coverage()) + " " + video.stride()
@@ -60,40 +64,46 @@ final class SegmentSelector {
                         + ", area " + config.minArea())
                 .hex();
         return StoredJson.find(store, key, SegmentSelection.class).orElseGet(() -> {
-            SegmentSelection selection = select(request, run, progress);
-            StoredJson.keep(store, key, selection);
-            return selection;
+            try (WorkFolder copies = new WorkFolder()) {
+                Optional<TrackFile> tracks =
+                        TrackFile.open(files, request.labels(), run.digests().annotations(), copies.path());
+                SegmentSelection selection = select(request, run, tracks, progress.tally("segments and frames read"));
+                // Without the tracks, it would outlast the repair of their file.
+                if (tracks.isPresent()) {
+                    StoredJson.keep(store, key, selection);
+                }
+                return selection;
+            }
         });
     }
 
-    private SegmentSelection select(SelectRequest request, LabelRun run, StepProgress progress) {
-        Map<String, LabelRun.SourceVideo> sources = new HashMap<>();
-        run.videos().forEach(source -> sources.put(source.videoId(), source));
-        SegmentFilter filter = new SegmentFilter(request.config());
-
-        int read = 0;
+    private SegmentSelection select(
+            SelectRequest request, LabelRun run, Optional<TrackFile> tracks, StepProgress progress) {
+        Map<String, LabelRun.SourceVideo> waiting = new TreeMap<>(run.byId());
+        SegmentFilter filter = new SegmentFilter(request.config(), PipelineConfig.hasPrompts(run.labelledBy()));
+        Dropped dropped = Dropped.NONE;
         try (SegmentFile file =
                         new SegmentFile(files, request.labels(), run.digests().segments());
                 SelectionWriter writer = new SelectionWriter(store)) {
             Optional<SegmentFile.Entry> next = file.next();
-            while (next.isPresent()) {
-                String videoId = next.get().videoId();
-                LabelRun.SourceVideo source = sources.get(videoId);
+            while (next.isPresent() || !waiting.isEmpty()) {
+                // The videos without any pair come last.
+                String videoId = next.map(SegmentFile.Entry::videoId)
+                        .orElseGet(() -> waiting.keySet().iterator().next());
+                LabelRun.SourceVideo source = waiting.remove(videoId);
                 if (source == null) {
                     throw FlowCutException.badInput(
                             request.labels(), "segments.json: video " + videoId + " is not among those of run.json");
                 }
-                Coverage coverage = source.coverage();
-
-                filter.nextVideo(coverage.frames(), source.stride(), source.complete());
+                WholeFrames frames = new WholeFrames(
+                        source, tracks.map(all -> all.of(videoId, progress)).orElse(TrackFile.Labels.NONE), filter);
                 for (; next.isPresent() && next.get().videoId().equals(videoId); next = file.next()) {
-                    Optional<Segment> segment = filter.process(next.get().segment());
-                    if (segment.isPresent()) {
-                        writer.add(new SelectedSegment(next.get().files(), segment.get()));
-                    }
-                    progress.finished(++read);
+                    List<String> names = next.get().files();
+                    frames.pair(next.get().segment()).ifPresent(pair -> writer.add(new SelectedSegment(names, pair)));
+                    progress.finished(0);
                 }
-
+                frames.singleFrames(writer::add, progress);
+                dropped = dropped.plus(frames.dropped());
                 writer.endVideo((offset, kept) -> new IndexedVideo(
                         videoId,
                         source.uri(),
@@ -104,10 +114,15 @@ final class SegmentSelector {
                         run.labelledBy(),
                         offset,
                         kept,
-                        coverage.ignored(),
+                        source.coverage().ignored(),
                         null));
             }
-            return writer.commit(request.labels(), filter.dropped(), warnings(request, run), file.classes());
+            List<String> warnings = warnings(request, run);
+            if (tracks.isEmpty()) {
+                warnings.add(request.labels() + ": annotations.json is missing or was changed, so the objects that"
+                        + " segments.json lacks are left out; label again");
+            }
+            return writer.commit(request.labels(), dropped.plus(filter.dropped()), warnings, file.classes());
         }
     }
 

@@ -22,6 +22,8 @@ final class SplitStatistics {
     private static final int SCORES = 10;
 
     private int videos;
+    private long frames;
+    private long objectsOfFrames;
     private long segments;
     private long instances;
     private double scoreSum;
@@ -45,7 +47,10 @@ final class SplitStatistics {
         }
     }
 
-    void add(IndexedVideo video) {
+    /** @param taken of its segments in the dataset */
+    void add(IndexedVideo video, FrameCounts taken) {
+        frames += taken.frames();
+        objectsOfFrames += taken.objects();
         videos++;
         int length = 0;
         while (length < LENGTHS.length && video.frames() > LENGTHS[length]) {
@@ -54,7 +59,6 @@ final class SplitStatistics {
         lengths.merge(length < LENGTHS.length ? "to " + LENGTHS[length] : "more", 1L, Long::sum);
     }
 
-    /** Counts a segment of the last video. */
     void add(Segment segment) {
         segments++;
         gaps.merge(segment.frames().get(1) - segment.frames().get(0), 1L, Long::sum);
@@ -90,6 +94,8 @@ final class SplitStatistics {
     Map<String, Object> values(List<String> classes) {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("videos", videos);
+        values.put("frames", frames);
+        values.put("objects", objectsOfFrames);
         values.put("segments", segments);
         values.put("instances", instances);
         values.put("meanScore", split().meanScore());

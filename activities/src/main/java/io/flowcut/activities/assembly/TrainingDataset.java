@@ -16,6 +16,7 @@ import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
+import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -84,7 +85,8 @@ final class TrainingDataset {
                             request.selections().stream()
                                     .map(SegmentSelection::labels)
                                     .toList()),
-                    "no segment passed the filters: " + dropped);
+                    "no segment passed the filters; left out: "
+                            + dropped.objects().text());
         }
         VideoSegments segments = new VideoSegments(files, request.config());
         Side train = new Side("train", videos, false);
@@ -92,9 +94,10 @@ final class TrainingDataset {
         if (val.videos.isEmpty() && request.config().valShare() > 0) {
             warnings.add("only one video: nothing is kept for validation");
         }
-        String digest = writeFiles(request, output, segments, train, val, progress);
-        // Each segment was passed twice, once for its video and once for its objects.
-        Dropped all = dropped.plus(new Dropped(0, 0, 0, 0, 0, segments.duplicates() / 2, segments.surplus() / 2));
+        Reviews reviews = new Reviews(labels, request.selections());
+        String digest = writeFiles(request, output, segments, train, val, reviews, progress);
+        Dropped all = dropped.plus(train.dropped).plus(val.dropped);
+        writeDescriptions(request, output, List.of(train, val), reviews, digest, all.objects());
         return new AssemblyResult(digest, train.statistics.split(), val.statistics.split(), all, warnings);
     }
 
@@ -113,9 +116,9 @@ final class TrainingDataset {
             VideoSegments segments,
             Side train,
             Side val,
+            Reviews reviews,
             StepProgress progress) {
         List<Side> sides = List.of(train, val);
-        Reviews reviews = new Reviews(labels, request.selections());
         output.tidy("");
         MessageDigest digest = Sha256.begin();
         try (FileSystem.Draft trainFile = output.stage("train.json");
@@ -132,9 +135,7 @@ final class TrainingDataset {
         } catch (IOException e) {
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + e.getMessage(), e);
         }
-        String hex = Sha256.finish(digest);
-        writeDescriptions(request, output, sides, reviews, hex);
-        return hex;
+        return Sha256.finish(digest);
     }
 
     private void writeSide(
@@ -146,8 +147,9 @@ final class TrainingDataset {
             int passed = 0;
             for (DatasetVideo video : side.videos) {
                 IndexedVideo indexed = video.video();
-                side.statistics.add(indexed);
-                segments.forEach(video, segment -> {
+                FrameCounts taken = new FrameCounts();
+                Dropped dropped = segments.forEach(video, segment -> {
+                    taken.add(segment.segment());
                     side.statistics.add(segment.segment());
                     writer.segment(
                             indexed.width(),
@@ -156,6 +158,8 @@ final class TrainingDataset {
                             video.name(),
                             segment.segment().frames());
                 });
+                side.statistics.add(indexed, taken);
+                side.dropped = side.dropped.plus(dropped);
                 progress.finished(++passed);
             }
             long[] number = new long[1];
@@ -197,7 +201,12 @@ final class TrainingDataset {
     }
 
     private void writeDescriptions(
-            WriteRequest request, OutputFolder output, List<Side> sides, Reviews reviews, String digest) {
+            WriteRequest request,
+            OutputFolder output,
+            List<Side> sides,
+            Reviews reviews,
+            String digest,
+            LeftOut leftOut) {
         Map<String, Map<String, Object>> statistics = new LinkedHashMap<>();
         sides.forEach(side -> statistics.put(side.name, side.statistics.values(request.classes())));
         output.write("statistics.json", Json.readable(statistics));
@@ -206,7 +215,8 @@ final class TrainingDataset {
                 digest,
                 statistics,
                 sides.stream().flatMap(side -> side.methods().stream()).collect(Collectors.toSet()),
-                reviews.estimates());
+                reviews,
+                leftOut);
         output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));
         output.write(DESCRIPTION, Json.readable(card.description()));
     }
@@ -215,6 +225,7 @@ final class TrainingDataset {
         private final String name;
         private final List<DatasetVideo> videos;
         private final SplitStatistics statistics = new SplitStatistics();
+        private Dropped dropped = Dropped.NONE;
 
         Side(String name, DatasetVideos all, boolean validation) {
             this.name = name;

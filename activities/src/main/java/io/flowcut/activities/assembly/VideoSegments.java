@@ -8,7 +8,10 @@ import io.flowcut.activities.assembly.DatasetVideos.Source;
 import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.storage.Json;
+import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
+import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -18,23 +21,27 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /**
- * Reads the segments of a dataset's videos from local files of the selections. Where several label outputs hold one
- * video, or one output holds it under several ids, of two segments with the same frames the one with more true objects counts, such as
- * people checked, and of equal ones that with the higher mean score. Masks are never held, only the frames and scores of one video's segments.
+ * Reads the segments of a dataset's videos from local files of the selections. Where several label outputs hold one video, or one output holds
+ * it under several ids, each frame is taken from one of them: that with the most objects that people gave or checked, and of equal ones that
+ * with the higher mean score in the video. Masks are never held, only some numbers for each frame of one video.
  */
 final class VideoSegments {
     private final Map<String, Path> files;
     private final AssemblyConfig config;
     private final ObjectReader reader = Json.COMPACT.readerFor(SelectedSegment.class);
-    private long duplicates;
-    private long surplus;
 
     /** @param files local file of each selection's segments, by their SHA-256 */
     VideoSegments(Map<String, Path> files, AssemblyConfig config) {
@@ -47,79 +54,116 @@ final class VideoSegments {
         void visit(SelectedSegment segment) throws IOException;
     }
 
-    /** The source that a segment is taken from. */
-    private record Choice(double score, Source source) {
+    /**
+     * The source that a frame is taken from.
+     *
+     * @param given its objects in that frame that people gave or checked
+     */
+    private record Choice(long given, double meanScore, Source source) {
         private static final Comparator<Source> ORDER = Comparator.comparing(Source::segments)
                 .thenComparing(source -> source.video().offset());
-
-        boolean isWorseThan(double otherScore, Source other) {
-            return otherScore > score || (otherScore == score && ORDER.compare(other, source) < 0);
-        }
+        private static final Comparator<Choice> BEST_LAST = Comparator.comparingLong(Choice::given)
+                .thenComparingDouble(Choice::meanScore)
+                .thenComparing(Choice::source, ORDER.reversed());
     }
 
-    /** Passes on the segments of a video, the files named by the video's name. */
-    void forEach(DatasetVideo video, Visitor visitor) throws IOException {
-        boolean single = video.sources().size() == 1;
-        Map<List<Integer>, Choice> choices = single ? Map.of() : choose(video);
-        long chosen = single ? video.video().segments() : choices.size();
-        long wanted = config.maxSegments() == 0 ? chosen : Math.min(config.maxSegments(), chosen);
-        long checked = wanted == chosen ? 0 : countTrue(video, choices);
-        Spread ofTrue = new Spread(checked, Math.min(wanted, checked));
-        Spread ofOthers = new Spread(chosen - checked, wanted - Math.min(wanted, checked));
+    /** Passes on the segments of a video, the files named by the video's name, and returns what it left out. */
+    Dropped forEach(DatasetVideo video, Visitor visitor) throws IOException {
+        Map<Integer, Choice> choices = video.sources().size() == 1 ? Map.of() : choose(video);
+        Predicate<Segment> limit = limit(video, choices);
+        FrameCounts offered = new FrameCounts();
+        FrameCounts taken = new FrameCounts();
+        Dropped duplicates = readChosen(video, choices, segment -> {
+            offered.add(segment.segment());
+            if (limit.test(segment.segment())) {
+                taken.add(segment.segment());
+                visitor.visit(named(segment, video.name()));
+            }
+        });
+        LeftOut objects = new LeftOut(0, 0, 0, 0, 0, offered.objects() - taken.objects());
+        return duplicates.plus(new Dropped(0, 0, 0, 0, 0, 0, offered.segments() - taken.segments(), 0, objects));
+    }
+
+    /** Says of one chosen segment after the other whether it is taken. Those with true objects come first where not all are. */
+    private Predicate<Segment> limit(DatasetVideo video, Map<Integer, Choice> choices) throws IOException {
+        if (config.maxSegments() == 0) {
+            return segment -> true;
+        }
+        LongAdder checked = new LongAdder();
+        LongAdder others = new LongAdder();
+        readChosen(video, choices, segment -> (trueObjects(segment.segment()) > 0 ? checked : others).increment());
+        long wanted = Math.min(config.maxSegments(), checked.sum());
+        Spread ofTrue = new Spread(checked.sum(), wanted);
+        Spread ofOthers = new Spread(others.sum(), Math.min(config.maxSegments() - wanted, others.sum()));
+        return segment -> (trueObjects(segment) > 0 ? ofTrue : ofOthers).takesNext();
+    }
+
+    /**
+     * Passes on what is chosen of each source, and returns the duplicates. A pair that loses one of its frames leaves the other as a single one.
+     *
+     * @param choices none for a video with one source
+     */
+    private Dropped readChosen(DatasetVideo video, Map<Integer, Choice> choices, Visitor visitor) throws IOException {
+        LongAdder segments = new LongAdder();
+        long objects = 0;
+        BitSet passed = new BitSet();
         for (Source source : video.sources()) {
+            Predicate<Integer> own = frame ->
+                    !choices.containsKey(frame) || choices.get(frame).source().equals(source);
+            FrameCounts lost = new FrameCounts();
             read(source, segment -> {
-                if (!isChosen(choices, segment, source)) {
-                    duplicates++;
-                } else if ((checked > 0 && trueObjects(segment.segment()) > 0 ? ofTrue : ofOthers).takesNext()) {
-                    visitor.visit(named(segment, video.name()));
-                } else {
-                    surplus++;
+                List<Integer> frames = segment.segment().frames();
+                if (frames.stream().allMatch(own)) {
+                    frames.forEach(passed::set);
+                    visitor.visit(segment);
+                    return;
+                }
+                segments.increment();
+                for (int side = 0; side < frames.size(); side++) {
+                    if (!own.test(frames.get(side))) {
+                        lost.add(alone(segment, side).segment());
+                    } else if (!passed.get(frames.get(side))) {
+                        passed.set(frames.get(side));
+                        visitor.visit(alone(segment, side));
+                    }
                 }
             });
+            objects += lost.objects();
         }
+        return new Dropped(0, 0, 0, 0, 0, segments.sum(), 0, 0, new LeftOut(0, 0, 0, 0, objects, 0));
     }
 
-    /** Segments with true objects: they come first where not all are taken. */
-    private long countTrue(DatasetVideo video, Map<List<Integer>, Choice> choices) throws IOException {
-        long[] count = new long[1];
+    /** One frame of a segment, twice. */
+    private static SelectedSegment alone(SelectedSegment segment, int side) {
+        List<Segment.SegmentObject> objects = segment.segment().objects().stream()
+                .map(object -> new Segment.SegmentObject(
+                        object.score(), Collections.nCopies(2, object.masks().get(side)), object.category()))
+                .toList();
+        return new SelectedSegment(
+                Collections.nCopies(2, segment.files().get(side)),
+                new Segment(Collections.nCopies(2, segment.segment().frames().get(side)), objects));
+    }
+
+    private Map<Integer, Choice> choose(DatasetVideo video) throws IOException {
+        Map<Integer, Choice> choices = new HashMap<>();
         for (Source source : video.sources()) {
-            read(source, segment -> {
-                count[0] += isChosen(choices, segment, source) && trueObjects(segment.segment()) > 0 ? 1 : 0;
+            boolean prompted = PipelineConfig.hasPrompts(source.video().labelledBy());
+            Map<Integer, Long> given = new HashMap<>();
+            DoubleSummaryStatistics scores = new DoubleSummaryStatistics();
+            read(source, selected -> {
+                Segment segment = selected.segment();
+                long count = prompted ? segment.objects().size() : trueObjects(segment);
+                segment.frames().forEach(frame -> given.merge(frame, count, Math::max));
+                segment.objects().forEach(object -> scores.accept(object.score()));
             });
-        }
-        return count[0];
-    }
-
-    /** @param choices none for a video with one source */
-    private static boolean isChosen(Map<List<Integer>, Choice> choices, SelectedSegment segment, Source source) {
-        Choice choice = choices.get(segment.segment().frames());
-        return choice == null || choice.source().equals(source);
-    }
-
-    private Map<List<Integer>, Choice> choose(DatasetVideo video) throws IOException {
-        Map<List<Integer>, Choice> choices = new HashMap<>();
-        for (Source source : video.sources()) {
-            read(source, segment -> {
-                double score = trueObjects(segment.segment()) + meanScore(segment.segment());
-                Choice earlier = choices.get(segment.segment().frames());
-                if (earlier == null || earlier.isWorseThan(score, source)) {
-                    choices.put(segment.segment().frames(), new Choice(score, source));
-                }
-            });
+            given.forEach((frame, count) -> choices.merge(
+                    frame, new Choice(count, scores.getAverage(), source), BinaryOperator.maxBy(Choice.BEST_LAST)));
         }
         return choices;
     }
 
     private static long trueObjects(Segment segment) {
         return segment.objects().stream().filter(Segment.SegmentObject::isTrue).count();
-    }
-
-    private static double meanScore(Segment segment) {
-        double sum = 0;
-        for (Segment.SegmentObject object : segment.objects()) {
-            sum += object.score();
-        }
-        return sum / segment.objects().size();
     }
 
     private void read(Source source, Visitor visitor) throws IOException {
@@ -146,16 +190,6 @@ final class VideoSegments {
                         .map(file -> name + "/" + file.substring(file.lastIndexOf('/') + 1))
                         .toList(),
                 segment.segment());
-    }
-
-    /** Segments that another output's were preferred to, so far. */
-    long duplicates() {
-        return duplicates;
-    }
-
-    /** Segments beyond the limit, so far. */
-    long surplus() {
-        return surplus;
     }
 
     /** Takes so many of a number of things, spread evenly. */

@@ -58,8 +58,10 @@ public record LabelRun(
     /**
      * @param segments SHA-256 of segments.json
      * @param dataset SHA-256 of both label files together
+     * @param annotations SHA-256 of annotations.json
      */
-    public record Digests(String segments, String dataset) {
+    public record Digests(
+            String segments, String dataset, @Nullable String annotations) {
         public Digests {
             require("segments or dataset", segments, dataset);
         }

@@ -23,6 +23,7 @@ import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
+import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Area;
@@ -31,12 +32,14 @@ import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AssemblyTest {
     private static final AssemblyConfig CONFIG = new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0.25, 0);
+    private static final AssemblyConfig NO_VAL = new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0);
     private static final StepProgress PROGRESS = new FakeProgress(1);
 
     @TempDir
@@ -86,6 +89,138 @@ class AssemblyTest {
         // The 5x5 square has an IoU of 25/64; the last segment stands right on every bound but that of the IoU.
         assertThat(selection.dropped()).isEqualTo(new Dropped(1, 1, 1, 1, 3, 1, 0));
         assertThat(selection.warnings()).isEmpty();
+    }
+
+    /** Each segment of the training side as its frames and its number of objects. */
+    private List<String> segments(String out) throws IOException {
+        JsonNode train = json(out, "train.json");
+        List<JsonNode> owners = train.get("annotations").findValues("video_id");
+        return train.get("videos")
+                .valueStream()
+                .map(video -> video.get("frames") + " " + Collections.frequency(owners, video.get("id")))
+                .toList();
+    }
+
+    @Test
+    void oneLabelledFrameIsEnoughWithAllItsObjects() throws IOException {
+        String labels = labels("a")
+                .video("v", digest(1))
+                .track("v", 0.9, 3, square(0))
+                .track("v", 1, 3, square(20, 1))
+                .write();
+        AssemblyResult result = assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0), labels);
+        assertThat(segments("out")).containsExactly("[3,3] 2");
+        assertThat(json("out", "train.json").at("/videos/0/file_names/1").asText())
+                .isEqualTo("v/3.jpg");
+        assertThat(result.dropped()).isEqualTo(Dropped.NONE);
+    }
+
+    @Test
+    void aPairGetsTheFastObjectsThatTheMatchingLeftOut() throws IOException {
+        String labels = labels("a")
+                .video("v", digest(1))
+                .track("v", 0.9, 0, square(0), square(1))
+                .track("v", 0.9, 0, square(12), square(30))
+                .segment("v", 0, 1, 0.9, square(0), square(1))
+                .write();
+        assemble("out", NO_VAL, labels);
+        assertThat(segments("out")).containsExactly("[0,1] 2");
+    }
+
+    @Test
+    void aPairThatWouldLackAnObjectGivesWayToItsFrames() throws IOException {
+        LabelOutput output = labels("a")
+                .video("v", digest(1))
+                .track("v", 0.9, 0, square(0), square(1), square(2), square(3))
+                .track("v", 0.9, 2, square(20), square(20, 4));
+        for (int i = 0; i < 3; i++) {
+            output.segment("v", i, i + 1, 0.9, square(i), square(i + 1));
+        }
+        // The second object appears in frame 2, and then changes its shape.
+        assertThat(assemble("out", NO_VAL, output.write()).dropped().partial()).isEqualTo(2);
+        assertThat(segments("out")).containsExactly("[0,1] 1", "[2,2] 2", "[3,3] 2");
+        assertThat(json("out", "statistics.json").at("/train/objects").asInt()).isEqualTo(6);
+
+        assemble("prompted", NO_VAL, output.labelledBy("prompts").write());
+        assertThat(segments("prompted")).containsExactly("[0,1] 1", "[2,3] 2");
+    }
+
+    @Test
+    void checkedObjectsThatCrossKeepTheirIdentities() throws IOException {
+        String labels = labels("a")
+                .video("v", digest(1))
+                .track("v", 1, 0, square(0), square(21, 3))
+                .track("v", 1, 0, square(20, 3), square(1))
+                .segment("v", 0, 1, 1, square(0), square(1))
+                .write();
+        assemble("out", NO_VAL, labels);
+        assertThat(json("out", "train.json").get("annotations").findValues("areas"))
+                .map(JsonNode::toString)
+                .containsExactly("[64,9]", "[9,64]");
+    }
+
+    @Test
+    void anObjectThatAPairHasInPartsIsNotAddedAgain() throws IOException {
+        Rle whole = Rle.merge(List.of(square(0), square(8, 4)), false);
+        String labels = labels("a")
+                .video("v", digest(1))
+                .track("v", 0.9, 0, whole, whole)
+                .segment("v", 0, 1, 0.9, square(0), square(0))
+                .write();
+        assemble("out", NO_VAL, labels);
+        assertThat(segments("out")).containsExactly("[0,1] 1");
+    }
+
+    @Test
+    void everyObjectThatIsLeftOutIsCountedWithItsReason() throws IOException {
+        String labels = labels("a")
+                .video("v", digest(1))
+                .part("v", 2, new Area(0, 0, 40, 20))
+                .track("v", 1, 0, square(0), square(0), square(0), square(0), square(0), square(0), square(0))
+                .track("v", 0.2, 0, square(10))
+                .track("v", 0.9, 2, square(20, 1))
+                .write();
+        AssemblyResult result = assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0), labels);
+        assertThat(segments("out")).containsExactly("[2,4] 1");
+        assertThat(result.dropped().objects()).isEqualTo(new LeftOut(1, 1, 3, 2, 0, 0));
+        assertThat(folder.resolve("out/README.md"))
+                .content()
+                .contains("with no human annotation")
+                .contains("Left out: 7 objects (1 below assembly.minScore, 1 of a few pixels, 3 outside the labelled");
+    }
+
+    @Test
+    void aFrameWithPromptsIsNotTaughtAgainWithoutThem() throws IOException {
+        String found = labels("a")
+                .video("v", digest(1))
+                .segment("v", 0, 1, 0.95, square(0), square(1))
+                .write();
+        String prompted = labels("b")
+                .labelledBy("prompts")
+                .video("v", digest(1))
+                .track("v", 0.9, 0, square(0))
+                .track("v", 0.9, 0, square(20))
+                .write();
+        AssemblyResult result = assemble("out", NO_VAL, found, prompted);
+        assertThat(segments("out")).containsExactlyInAnyOrder("[0,0] 2", "[1,1] 1");
+        assertThat(result.dropped().objects()).isEqualTo(new LeftOut(0, 0, 0, 0, 1, 0));
+        assertThat(folder.resolve("out/README.md")).content().contains("given as prompts");
+    }
+
+    @Test
+    void tracksThatWereChangedAreNotTrustedUntilTheyAreBack() throws IOException {
+        LabelOutput output = labels("a")
+                .video("v", digest(1))
+                .track("v", 0.9, 5, square(0))
+                .segment("v", 0, 1, 0.9, square(0), square(1));
+        String labels = output.write();
+        Files.writeString(folder.resolve("a/annotations.json"), "{}");
+        assertThat(assemble("out", NO_VAL, labels).warnings())
+                .singleElement()
+                .asString()
+                .contains("annotations.json is missing or was changed");
+        assemble("out", NO_VAL, output.write());
+        assertThat(segments("out")).containsExactly("[0,1] 1", "[5,5] 1");
     }
 
     @Test
@@ -147,7 +282,7 @@ class AssemblyTest {
     }
 
     @Test
-    void aVideoOfTwoOutputsCountsOnceWithItsBetterSegments() throws IOException {
+    void aVideoOfTwoOutputsCountsOnceWithItsBetterLabels() throws IOException {
         String a = labels("a")
                 .video("v", digest(1))
                 .segment("v", 0, 1, 0.5, square(0), square(0))
@@ -156,21 +291,21 @@ class AssemblyTest {
         String b = labels("b")
                 .video("v", digest(1))
                 .segment("v", 0, 1, 0.8, square(5), square(5))
-                .segment("v", 1, 2, 0.6, square(6), square(6))
+                .segment("v", 1, 2, 0.7, square(6), square(6))
                 .video("other", digest(2))
                 .segment("other", 0, 1, 0.6, square(6), square(6))
                 .write();
-        AssemblyConfig noVal = new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0);
-        AssemblyResult result = assemble("out", noVal, a, b);
-        assertThat(assemble("again", noVal, b, a).digest()).isEqualTo(result.digest());
+        AssemblyResult result = assemble("out", NO_VAL, a, b);
+        assertThat(assemble("again", NO_VAL, b, a).digest()).isEqualTo(result.digest());
         assertThat(result.train().videos()).isEqualTo(2);
         assertThat(result.train().segments()).isEqualTo(3);
         assertThat(result.dropped().duplicates()).isEqualTo(2);
+        assertThat(result.dropped().objects()).isEqualTo(new LeftOut(0, 0, 0, 0, 3, 0));
         List<Double> scores = new ArrayList<>();
         json("out", "train.json")
                 .at("/annotations")
                 .forEach(one -> scores.add(one.get("score").asDouble()));
-        assertThat(scores).containsExactlyInAnyOrder(0.6, 0.9, 0.8);
+        assertThat(scores).containsExactlyInAnyOrder(0.6, 0.7, 0.8);
     }
 
     @Test
@@ -183,7 +318,7 @@ class AssemblyTest {
                 .video("v", digest(2))
                 .segment("v", 0, 1, 0.5, square(9), square(9))
                 .write();
-        AssemblyResult result = assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0), a, b);
+        AssemblyResult result = assemble("out", NO_VAL, a, b);
         assertThat(result.train().videos()).isEqualTo(2);
         assertThat(json("out", "train.json").at("/videos").findValuesAsText("source_video"))
                 .containsExactlyInAnyOrder(
@@ -199,7 +334,9 @@ class AssemblyTest {
         AssemblyConfig limited = new AssemblyConfig(4, 0.5, 0, 0, 3, 0, 0);
         String labels = output.write();
         assertThat(starts("out", limited, labels)).containsExactly(3, 7, 11);
-        assertThat(assemble("again", limited, labels).dropped().surplus()).isEqualTo(9);
+        Dropped dropped = assemble("again", limited, labels).dropped();
+        assertThat(dropped.surplus()).isEqualTo(9);
+        assertThat(dropped.objects()).isEqualTo(new LeftOut(0, 0, 0, 0, 0, 13 - 6));
     }
 
     @Test
@@ -236,7 +373,7 @@ class AssemblyTest {
                 .video("v", digest(1))
                 .segment("v", 0, 1, 0.5, square(0), square(0))
                 .write();
-        assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0), a);
+        assemble("out", NO_VAL, a);
         byte[] before = Files.readAllBytes(folder.resolve("out/train.json"));
         assertThatThrownBy(() -> assemble("out", new AssemblyConfig(4, 0.5, 0.9, 0.0005, 0, 0, 0), a))
                 .isInstanceOf(FlowCutException.class)
@@ -279,7 +416,7 @@ class AssemblyTest {
                 .segment("copy", 0, 1, 0.5, square(0), square(0))
                 .segment("copy", 1, 2, 0.5, square(1), square(1))
                 .write();
-        AssemblyResult result = assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0), labels);
+        AssemblyResult result = assemble("out", NO_VAL, labels);
         assertThat(result.train().videos()).isEqualTo(1);
         assertThat(result.train().segments()).isEqualTo(2);
         assertThat(result.dropped().duplicates()).isEqualTo(2);
@@ -323,7 +460,7 @@ class AssemblyTest {
                 .segment("v", 0, 15, 0.5, square(1), square(1))
                 .write();
 
-        AssemblyResult result = assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0), labels);
+        AssemblyResult result = assemble("out", NO_VAL, labels);
 
         assertThat(result.train().segments()).isEqualTo(1);
         assertThat(result.dropped().gap()).isEqualTo(1);
@@ -338,7 +475,7 @@ class AssemblyTest {
         Path unfinished = folder.resolve("out/.flowcut-1.tmp");
         Files.createDirectories(unfinished.getParent());
         Files.writeString(unfinished, "half of train.json");
-        assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0), labels);
+        assemble("out", NO_VAL, labels);
         assertThat(unfinished).doesNotExist();
     }
 
@@ -353,7 +490,7 @@ class AssemblyTest {
 
     @Test
     void theFilterHoldsNoMasks() throws InterruptedException {
-        SegmentFilter filter = new SegmentFilter(CONFIG);
+        SegmentFilter filter = new SegmentFilter(CONFIG, false);
         WeakReference<Rle> mask = pass(filter);
         for (int i = 0; i < 100 && mask.get() != null; i++) {
             System.gc();
@@ -366,7 +503,7 @@ class AssemblyTest {
 
     private static WeakReference<Rle> pass(SegmentFilter filter) {
         Rle mask = square(3);
-        filter.process(new Segment(List.of(0, 1), List.of(new Segment.SegmentObject(0.9, List.of(mask, mask)))));
+        filter.isNew(new Segment(List.of(0, 1), List.of(new Segment.SegmentObject(0.9, List.of(mask, mask)))));
         return new WeakReference<>(mask);
     }
 }

@@ -21,8 +21,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
-/** Writes run.json and segments.json as flowcut label does, for tests. Frames are 40x20. */
+/** Writes run.json, annotations.json and segments.json as flowcut label does, for tests. Frames are 40x20. */
 final class LabelOutput {
     static final int WIDTH = 40;
     static final int HEIGHT = 20;
@@ -33,7 +34,9 @@ final class LabelOutput {
     private final Map<String, String> digests = new LinkedHashMap<>();
     private final List<Sample> samples = new ArrayList<>();
     private final Map<String, String> parts = new HashMap<>();
+    private final Map<String, List<Track>> tracks = new HashMap<>();
     private int maxGap = 4;
+    private String labelledBy = "motion";
 
     LabelOutput(Path folder) {
         this.folder = folder;
@@ -85,6 +88,46 @@ final class LabelOutput {
         return this;
     }
 
+    LabelOutput labelledBy(String method) {
+        labelledBy = method;
+        return this;
+    }
+
+    /** A track through consecutive frames. It is in no segment unless {@link #segment} puts it there. */
+    LabelOutput track(String videoId, double score, int first, Rle... masks) {
+        List<Track> all = tracks.computeIfAbsent(videoId, id -> new ArrayList<>());
+        all.add(new Track(
+                all.size() + 1,
+                score,
+                IntStream.range(0, masks.length)
+                        .mapToObj(i -> new TrackMask(first + i, masks[i], score))
+                        .toList()));
+        return this;
+    }
+
+    private String writeTracks() throws IOException {
+        Path file = folder.resolve("annotations.json");
+        try (YouTubeVisWriter writer =
+                new YouTubeVisWriter(Files.newOutputStream(file), "test", labelledBy, null, List.of(ClassNames.NONE))) {
+            for (String id : digests.keySet()) {
+                writer.video(
+                        WIDTH,
+                        HEIGHT,
+                        IntStream.range(0, 20)
+                                .mapToObj(i -> id + "/" + i + ".jpg")
+                                .toList());
+            }
+            int number = 0;
+            for (String id : digests.keySet()) {
+                number++;
+                for (Track track : tracks.getOrDefault(id, List.of())) {
+                    writer.annotation(number, 20, track);
+                }
+            }
+        }
+        return Sha256.of(file);
+    }
+
     /** Writes the files; returns the folder's URI. */
     String write() {
         try {
@@ -111,21 +154,22 @@ final class LabelOutput {
                     }
                 }
             }
-            Files.writeString(folder.resolve("run.json"), run(Sha256.of(segments)));
+            Files.writeString(folder.resolve("run.json"), run(Sha256.of(segments), writeTracks()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return folder.toUri().toString();
     }
 
-    private String run(String segmentsDigest) {
+    private String run(String segmentsDigest, String tracksDigest) {
         List<String> videos = new ArrayList<>();
         digests.forEach((id, digest) ->
                 videos.add("{\"videoId\":\"" + id + "\",\"uri\":\"file:///videos/" + id + ".mp4\",\"digest\":\""
                         + digest + "\",\"frames\":20,\"width\":40,\"height\":20,\"steps\":[],\"shots\":[0]"
                         + parts.getOrDefault(id, "") + "}"));
-        return "{\"name\":\"x\",\"labelledBy\":\"motion\",\"digests\":{\"segments\":\"" + segmentsDigest
-                + "\",\"dataset\":\"\"},\"videos\":[" + String.join(",", videos)
+        return "{\"name\":\"x\",\"labelledBy\":\"" + labelledBy + "\",\"digests\":{\"segments\":\"" + segmentsDigest
+                + "\",\"annotations\":\"" + tracksDigest + "\",\"dataset\":\"" + tracksDigest + "\"},\"videos\":["
+                + String.join(",", videos)
                 + "],\"config\":{\"matching\":{\"maxGap\":" + maxGap
                 + ",\"minIou\":0.5}}}";
     }

@@ -12,11 +12,24 @@ import org.junit.jupiter.api.Test;
 
 class SegmentFilterTest {
     @Test
-    void anObjectThatChangedItsShapeIsKeptOnlyWhereBothFramesAreComplete() {
+    void anObjectThatChangedItsShapeIsPairedOnlyWhereAPersonGaveItsIdentity() {
         List<Rle> masks =
                 List.of(Rle.full(8, 8).placed(0, 0, 32, 8), Rle.full(3, 8).placed(6, 0, 32, 8));
-        List<Segment.SegmentObject> objects = List.of(new Segment.SegmentObject(1, masks));
-        SegmentFilter filter = new SegmentFilter(AssemblyConfig.DEFAULT);
+        Segment found = new Segment(List.of(0, 1), List.of(new Segment.SegmentObject(0.9, masks)));
+        Segment checked = new Segment(List.of(0, 1), List.of(new Segment.SegmentObject(1, masks)));
+        assertThat(new SegmentFilter(AssemblyConfig.DEFAULT, false).process(found))
+                .isEmpty();
+        assertThat(new SegmentFilter(AssemblyConfig.DEFAULT, true).process(found))
+                .isPresent();
+        assertThat(new SegmentFilter(AssemblyConfig.DEFAULT, false).process(checked))
+                .isPresent();
+    }
+
+    @Test
+    void anObjectOfLowScoreIsKeptOnlyWhereBothFramesAreComplete() {
+        List<Segment.SegmentObject> objects =
+                List.of(new Segment.SegmentObject(0.1, List.of(Rle.full(8, 8), Rle.full(8, 8))));
+        SegmentFilter filter = new SegmentFilter(AssemblyConfig.DEFAULT, false);
         filter.nextVideo(LabelledFrames.all(4), 1, List.of(new FrameRange(0, 2)));
         assertThat(filter.process(new Segment(List.of(1, 2), objects))).isEmpty();
         assertThat(filter.process(new Segment(List.of(0, 1), objects))).isPresent();
@@ -27,6 +40,7 @@ class SegmentFilterTest {
         List<Rle> masks =
                 List.of(Rle.full(6, 4).placed(0, 0, 854, 480), Rle.full(6, 4).placed(9, 0, 854, 480));
         Segment segment = new Segment(List.of(0, 1), List.of(new Segment.SegmentObject(0.8, masks)));
-        assertThat(new SegmentFilter(AssemblyConfig.DEFAULT).process(segment)).contains(segment);
+        assertThat(new SegmentFilter(AssemblyConfig.DEFAULT, false).process(segment))
+                .contains(segment);
     }
 }

@@ -27,11 +27,11 @@ final class DatasetCommand extends BaseCommand {
             description = {
                 "Assemble a training dataset from the pseudo-labels of runs, and from annotated datasets.",
                 "",
-                "Takes the segments of every output whose frames lie at most 4 apart and whose masks"
-                        + " match with an IoU above 0.5, and keeps those that pass the filters on quality and size. A video that several outputs hold counts once; every video lies on one side of the"
+                "Takes every labelled frame with all its objects that pass the filters on quality and size: in pairs of frames at"
+                        + " most 4 apart, or else alone. A video that several outputs hold counts once; every video lies on one side of the"
                         + " split.",
                 "",
-                "The masks of annotated datasets pass no filter and weigh like corrected tracks. Classes are joined by name.",
+                "Corrected tracks and the masks of annotated datasets are not filtered, and weigh more. Classes are joined by name.",
                 "",
                 "Writes train.json, val.json (YouTube-VIS), videos.jsonl, statistics.json, dataset.json and README.md,"
                         + " the dataset's card. The same labels and settings give the same digest."
@@ -99,15 +99,14 @@ final class DatasetCommand extends BaseCommand {
                 line(text, "train", result.train());
                 line(text, "val", result.val());
                 Dropped dropped = result.dropped();
+                text.println("left out: " + dropped.objects().text());
                 text.printf(
                         Locale.ROOT,
-                        "left out: %d objects of low score, %d small, %d that match too little; %d segments too far"
-                                + " apart, %d without objects, %d duplicates, %d surplus%n",
-                        dropped.score(),
-                        dropped.area(),
-                        dropped.iou(),
+                        "unused segments: %d too far apart, %d without objects, %d that would lack an object,"
+                                + " %d duplicates, %d surplus%n",
                         dropped.gap(),
                         dropped.empty(),
+                        dropped.partial(),
                         dropped.duplicates(),
                         dropped.surplus());
                 result.warnings().forEach(warning -> text.println("warning: " + warning));

@@ -2,6 +2,8 @@ package io.flowcut.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
+import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.dataset.PalettePng;
@@ -60,6 +62,23 @@ abstract class CommandTest {
     /** A JSON file in the folder of the test. */
     final JsonNode json(String name) throws IOException {
         return new ObjectMapper().readTree(folder.resolve(name).toFile());
+    }
+
+    /** The video, frame, class and mask of each object in train.json of a dataset, whichever segments have it. */
+    final Set<List<JsonNode>> trainingObjects(String dataset) throws IOException {
+        JsonNode train = json(dataset + "/train.json");
+        Set<List<JsonNode>> objects = new HashSet<>();
+        for (JsonNode object : train.get("annotations")) {
+            JsonNode segment = train.get("videos").get(object.get("video_id").asInt() - 1);
+            for (int side = 0; side < 2; side++) {
+                objects.add(List.of(
+                        segment.get("file_names").get(side),
+                        segment.get("frames").get(side),
+                        object.get("category_id"),
+                        object.get("segmentations").get(side)));
+            }
+        }
+        return objects;
     }
 
     /** A path in the folder of the test. */

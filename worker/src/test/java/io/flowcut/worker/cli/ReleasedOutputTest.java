@@ -101,9 +101,9 @@ class ReleasedOutputTest extends CommandTest {
 
     @ParameterizedTest
     @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1"})
-    void theDatasetIsAssembledAsItWas(String release, String valShare) throws IOException {
+    void theDatasetIsAssembledWithTheObjectsThatItHad(String release, String valShare) throws IOException {
         copyShared("released/" + release);
-        byte[] before = files("dataset").get("train.json");
+        var before = trainingObjects("dataset");
         succeed(
                 "dataset",
                 "assemble",
@@ -112,7 +112,7 @@ class ReleasedOutputTest extends CommandTest {
                 path("dataset"),
                 "--set",
                 "assembly.valShare=" + valShare);
-        assertThat(files("dataset").get("train.json")).isEqualTo(before);
+        assertThat(trainingObjects("dataset")).isNotEmpty().isEqualTo(before);
     }
 
     /** PyTorch takes its time. */

@@ -126,17 +126,17 @@ class SameNameTest extends CommandTest {
     }
 
     @Test
-    void theLabelsAreExportedAndTheDatasetIsAssembledAsItWas() throws IOException {
+    void theLabelsAreExportedAndTheDatasetIsAssembledWithItsObjects() throws IOException {
         succeed("export", path("labels"), "--format", "yolo", "--classes", "--out", path("yolo"));
         assertThat(folder.resolve("yolo/data.yaml")).content().endsWith("  0: 'object'\n  1: 'crate'\n");
         succeed("export", path("labels"), "--format", "cvat", "--classes", "--out", path("cvat"));
         succeed("import", path("cvat/cam-2.zip"), "--into", path("labels"), "--classes");
         assertThat(out.toString()).endsWith("cam-2: nothing was changed\n");
 
-        byte[] train = Files.readAllBytes(folder.resolve("dataset/train.json"));
+        var before = trainingObjects("dataset");
         String share = json("dataset/dataset.json").findValue("valShare").asText();
         succeed("dataset", "assemble", path("labels"), "--out", path("dataset"), "--set", "assembly.valShare=" + share);
-        assertThat(folder.resolve("dataset/train.json")).hasBinaryContent(train);
+        assertThat(trainingObjects("dataset")).isNotEmpty().isEqualTo(before);
     }
 
     /** PyTorch takes its time. */

@@ -19,6 +19,7 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.review.Labels.Mask;
 import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.worker.run.HubModelsTest;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.VideoResult;
 import java.awt.Color;
@@ -34,15 +35,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -132,6 +137,65 @@ class CombinedFeaturesTest {
                         "seed " + seed + " after\n" + String.join("\n", steps) + "\n" + e.getMessage(), e);
             }
         }
+    }
+
+    /** Imports one more track, whose boxes are given as frame, left and width. */
+    private void draw(int[]... boxes) throws IOException {
+        Path zip = path("drawn" + steps.size() + ".zip");
+        succeed("export", out(), "--format", "cvat", "--out", zip.toString());
+        StringBuilder track = new StringBuilder("<track id=\"99\" label=\"object\" source=\"manual\">");
+        String box = "<box frame=\"%d\" keyframe=\"1\" outside=\"%d\" xtl=\"%d\" ytl=\"44\" xbr=\"%d\" ybr=\"53\"/>";
+        Stream.of(boxes).forEach(one -> track.append(box.formatted(one[0], 0, one[1], one[1] + one[2])));
+        track.append(box.formatted(boxes[boxes.length - 1][0] + 1, 1, 0, 9));
+        try (var files = FileSystems.newFileSystem(zip)) {
+            String xml = Files.readString(files.getPath("annotations.xml"));
+            Files.writeString(path("task.xml"), xml.replace("</annotations>", track + "</track></annotations>"));
+        }
+        steps.add("draw");
+        succeed("import", path("task.xml").toString(), "--into", out());
+    }
+
+    private JsonNode labelAndAssemble(int end, List<String> options, Callable<?> corrections) throws Exception {
+        parts = List.of(new Part("clip", "clip", 0, end, 1, "", NOTHING));
+        Files.writeString(path("list.jsonl"), parts.get(0).line());
+        succeed(Stream.concat(Stream.of("label", path("list.jsonl").toString(), "--out", out()), options.stream())
+                .toArray(String[]::new));
+        corrections.call();
+        labels = Labels.read(path("out/annotations.json"));
+        return assertTheDatasetAgrees(path("dataset"));
+    }
+
+    @Test
+    void objectsThatAreFastOrBriefReachTheDatasetFromCompleteAndOtherFrames() throws Exception {
+        TwoBoxes.write(folder);
+        JsonNode leftOut = labelAndAssemble(FRAMES, List.of("--set", "features.model=motion"), () -> {
+            draw(new int[] {1, 0, 4}, new int[] {2, 20, 20}, new int[] {3, 50, 4});
+            draw(new int[] {8, 100, 9});
+            try (Reviewed review = new Reviewed(out())) {
+                review.edit(new Edit.Complete(0, 4, true), "clip");
+            }
+            return null;
+        });
+        assertThat(leftOut.isMissingNode()).isTrue();
+        assertThat(only(labels, mask -> mask.pixels().box().top() == 44)).hasSize(4);
+        assertThat(path("dataset/README.md"))
+                .content()
+                .contains("corrections that people made")
+                .doesNotContain("no human annotation");
+    }
+
+    @Test
+    void thePromptsOfOneFrameAreADataset() throws Exception {
+        HubModelsTest.add("facebook/sam2.1-hiera-tiny", path("models"));
+        TwoBoxes.write(folder);
+        Path prompts = Files.writeString(path("clip.txt"), "1,1,15,11,28,28,1\n1,2,87,59,28,28,1\n");
+        labelAndAssemble(
+                1, List.of("--prompts", prompts.toString(), "--set", "models.cache=" + path("models")), () -> null);
+        assertThat(Labels.json(path("dataset/train.json")).get("annotations")).hasSize(2);
+        assertThat(path("dataset/README.md"))
+                .content()
+                .contains("given as prompts")
+                .doesNotContain("corrections");
     }
 
     private Path path(String name) {
@@ -449,8 +513,14 @@ class CombinedFeaturesTest {
         return masks;
     }
 
-    private void assertTheDatasetAgrees(Path to) throws IOException {
-        succeed("dataset", "assemble", out(), "--out", to.toString(), "--set", "assembly.minScore=0");
+    /** Returns the summary's counts of the objects that were left out. */
+    private JsonNode assertTheDatasetAgrees(Path to) throws IOException {
+        String[] assemble = {
+            "dataset", "assemble", out(), "--out", to.toString(), "--set", "assembly.minScore=0", "--json"
+        };
+        List<String> summary = succeed(assemble).out().lines().toList();
+        JsonNode leftOut =
+                Json.COMPACT.readTree(summary.get(summary.size() - 1)).at("/dropped/objects");
         Map<String, Rle> ignored = new HashMap<>();
         for (String line : Files.readAllLines(to.resolve("videos.jsonl"))) {
             JsonNode video = Json.COMPACT.readTree(line);
@@ -474,5 +544,65 @@ class CombinedFeaturesTest {
                 .allMatch(mask -> labels.stream()
                         .anyMatch(one -> one.isNear(mask.frame(), mask.pixels(), 1)
                                 && one.name().equals(mask.name())));
+        assertEveryCheckedObjectIsInTheDatasetOrCounted(dataset, ignored, leftOut);
+        assertNoSegmentLacksAnObject(Labels.json(to.resolve("train.json")), ignored);
+        return leftOut;
+    }
+
+    private List<Mask> frameOf(Part part, int frame) {
+        return only(labels, mask -> mask.video().equals(part.id()) && mask.frame() == frame);
+    }
+
+    private static Set<Rle> pixels(List<Mask> masks) {
+        return masks.stream().map(Mask::pixels).collect(Collectors.toSet());
+    }
+
+    private void assertEveryCheckedObjectIsInTheDatasetOrCounted(
+            List<Mask> dataset, Map<String, Rle> ignored, JsonNode leftOut) {
+        int outside = 0;
+        int inOtherFrames = 0;
+        for (Part part : parts) {
+            Map<Integer, List<Mask>> taken =
+                    only(dataset, mask -> ignored.get(mask.video()).equals(part.ignored())).stream()
+                            .collect(Collectors.groupingBy(Mask::frame));
+            for (Mask mask : only(labels, one -> one.checked() && one.video().equals(part.id()))) {
+                List<Mask> there = taken.getOrDefault(mask.frame(), List.of());
+                if (!part.has(mask.frame())) {
+                    outside++;
+                } else if (!pixels(there).contains(mask.pixels())) {
+                    inOtherFrames++;
+                    boolean ofAnotherPart = parts.size() > 1 && !there.isEmpty();
+                    boolean repeated = IntStream.range(0, FRAMES)
+                            .anyMatch(frame -> taken.containsKey(frame)
+                                    && frame != mask.frame()
+                                    && pixels(frameOf(part, frame)).equals(pixels(frameOf(part, mask.frame()))));
+                    assertThat(ofAnotherPart || repeated).as("%s", mask).isTrue();
+                }
+            }
+        }
+        assertThat(leftOut.path("outside").asInt()).isEqualTo(outside);
+        assertThat(leftOut.path("repeated").asInt() + leftOut.path("duplicates").asInt())
+                .isGreaterThanOrEqualTo(inOtherFrames);
+    }
+
+    private void assertNoSegmentLacksAnObject(JsonNode train, Map<String, Rle> ignored) {
+        for (JsonNode segment : train.get("videos")) {
+            for (int side = 0; side < 2; side++) {
+                int frame = segment.get("frames").get(side).asInt();
+                String place = "/segmentations/" + side;
+                Set<Rle> shown = train.get("annotations")
+                        .valueStream()
+                        .filter(object -> object.get("video_id").equals(segment.get("id")))
+                        .map(object -> Labels.rle(object.at(place)))
+                        .collect(Collectors.toSet());
+                assertThat(parts)
+                        .as("%s", segment)
+                        .anyMatch(part -> part.has(frame)
+                                && part.ignored()
+                                        .equals(ignored.get(
+                                                segment.get("source_video").asText()))
+                                && shown.equals(pixels(frameOf(part, frame))));
+            }
+        }
     }
 }

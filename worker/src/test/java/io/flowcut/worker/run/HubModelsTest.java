@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Networks of the Hugging Face hub with their real weights, as users name them. */
 @Tag("slow")
-class HubModelsTest {
+public class HubModelsTest {
     private static final int FRAMES = 16;
 
     @TempDir
@@ -28,7 +28,7 @@ class HubModelsTest {
         add(model, folder);
     }
 
-    static void add(String model, Path cache) {
+    public static void add(String model, Path cache) {
         // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
         // cache.
         new HuggingFaceHub(HubOptions.of(System.getenv()))

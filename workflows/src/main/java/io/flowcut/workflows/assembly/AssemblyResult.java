@@ -1,7 +1,10 @@
 package io.flowcut.workflows.assembly;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.flowcut.workflows.upgrade.Added;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A training dataset that was put together.
@@ -29,7 +32,8 @@ public record AssemblyResult(String digest, Split train, Split val, Dropped drop
     public record Split(int videos, long segments, long instances, double meanScore) {}
 
     /**
-     * What was left out, by the first filter that took it.
+     * The segments, and the objects of pairs of frames, that were left out, by the first filter that took them. Their masks may be in other
+     * segments; {@code objects} counts those that are in none.
      *
      * @param gap segments whose frames are too far apart
      * @param score objects below the quality score
@@ -38,10 +42,29 @@ public record AssemblyResult(String digest, Split train, Split val, Dropped drop
      * @param empty segments that lost all their objects
      * @param duplicates segments that were there already, with the same masks or of the same video in another output
      * @param surplus segments beyond {@code assembly.maxSegments}
+     * @param partial pairs that would lack an object of one of their frames
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    public record Dropped(long gap, long score, long area, long iou, long empty, long duplicates, long surplus) {
+    public record Dropped(
+            long gap,
+            long score,
+            long area,
+            long iou,
+            long empty,
+            long duplicates,
+            long surplus,
+            @Added long partial,
+            @Added LeftOut objects) {
         public static final Dropped NONE = new Dropped(0, 0, 0, 0, 0, 0, 0);
+
+        public Dropped {
+            objects = objects == null ? LeftOut.DEFAULT : objects;
+        }
+
+        /** Where no pair was partial, and the dataset has all objects. */
+        public Dropped(long gap, long score, long area, long iou, long empty, long duplicates, long surplus) {
+            this(gap, score, area, iou, empty, duplicates, surplus, 0, LeftOut.DEFAULT);
+        }
 
         /** Both together. */
         public Dropped plus(Dropped other) {
@@ -52,7 +75,50 @@ public record AssemblyResult(String digest, Split train, Split val, Dropped drop
                     iou + other.iou,
                     empty + other.empty,
                     duplicates + other.duplicates,
+                    surplus + other.surplus,
+                    partial + other.partial,
+                    objects.plus(other.objects));
+        }
+    }
+
+    /**
+     * The objects of the labels that are in no segment of the dataset. An object counts once for each of its frames.
+     *
+     * @param score below {@code assembly.minScore}
+     * @param area of a few pixels
+     * @param outside drawn in frames that were not labelled, whose other objects are unknown
+     * @param repeated in frames with the very masks of another frame
+     * @param duplicates in frames that are taken from other labels of the same video
+     * @param surplus in frames beyond {@code assembly.maxSegments}
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record LeftOut(long score, long area, long outside, long repeated, long duplicates, long surplus) {
+        public static final LeftOut DEFAULT = new LeftOut(0, 0, 0, 0, 0, 0);
+
+        /** Both together. */
+        public LeftOut plus(LeftOut other) {
+            return new LeftOut(
+                    score + other.score,
+                    area + other.area,
+                    outside + other.outside,
+                    repeated + other.repeated,
+                    duplicates + other.duplicates,
                     surplus + other.surplus);
+        }
+
+        /** The number of objects, and their reasons. */
+        public String text() {
+            long all = score + area + outside + repeated + duplicates + surplus;
+            String reasons = Stream.of(
+                            score + " below assembly.minScore",
+                            area + " of a few pixels",
+                            outside + " outside the labelled frames",
+                            repeated + " in frames that repeat the masks of another",
+                            duplicates + " in frames that are taken from other labels of the same video",
+                            surplus + " beyond assembly.maxSegments")
+                    .filter(reason -> !reason.startsWith("0"))
+                    .collect(Collectors.joining(", "));
+            return all + (all == 1 ? " object" : " objects") + (all == 0 ? "" : " (" + reasons + ")");
         }
     }
 }

@@ -4,6 +4,7 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -146,12 +147,22 @@ public record PipelineConfig(
 
     /** A method, as {@link #labelledBy} says it, of a run in which a manifest may have given single videos their prompts. */
     public static String withPrompts(String labelledBy) {
-        return labelledBy.startsWith(PROMPTS) ? labelledBy : PROMPTS + AND + labelledBy;
+        return hasPrompts(labelledBy) ? labelledBy : PROMPTS + AND + labelledBy;
+    }
+
+    /** Whether a method starts from the user's own labels. */
+    public static boolean hasPrompts(String labelledBy) {
+        return labelledBy.startsWith(PROMPTS);
     }
 
     /** Whether a method has prompts, or a detector or SAM, which learn from human annotation. */
     public static boolean isSupervised(String labelledBy) {
         return findsEveryInstance(labelledBy) || labelledBy.contains(OUTLINES);
+    }
+
+    /** Whether a method has a model that FlowCut trained. */
+    public static boolean hasTrainedModel(String labelledBy) {
+        return List.of(labelledBy.split(AND + "|" + OUTLINES, -1)).contains(MODEL);
     }
 
     /** Whether a method labels objects that stand still as well. */

@@ -55,6 +55,9 @@ public class PayloadTypesTest {
     /** Added fields outside of {@link Strict} records: a worker that ignores one still computes what was asked for. */
     private static final Set<String> IGNORABLE = Set.of(
             "DatasetRequest.newerVideos",
+            // Counts for the summary.
+            "AssemblyResult$Dropped.partial",
+            "AssemblyResult$Dropped.objects",
             // Only set for a video with prompts, whose request an older worker cannot read.
             "VideoActivities$ObjectsFound.promptsToFollow");
 

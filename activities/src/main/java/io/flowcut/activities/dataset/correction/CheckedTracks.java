@@ -83,12 +83,10 @@ public final class CheckedTracks {
         files.list(folder, entries::add);
         Map<String, Video> labelled = null;
         for (FileSystem.Entry entry : entries) {
-            String file = entry.location().name();
-            // macOS puts a file of its own beside each, with "._" before the name.
-            if (!file.endsWith(ENDING) || file.equals(ClassList.FILE) || file.startsWith(".")) {
+            String name = name(entry).orElse(null);
+            if (name == null) {
                 continue;
             }
-            String name = file.substring(0, file.length() - ENDING.length());
             CorrectionFile content = read(name);
             Video video = content.video();
             if (video == null) {
@@ -103,6 +101,31 @@ public final class CheckedTracks {
                 ? ClassList.NONE
                 : ClassList.read(files, folder).orElse(ClassList.NONE);
         writtenClasses = classes;
+    }
+
+    /** The name of a file of corrections without its ending; empty for other files. */
+    private static Optional<String> name(FileSystem.Entry entry) {
+        // macOS puts a file of its own beside each, with "._" before the name.
+        return Optional.of(entry.location().name())
+                .filter(file -> file.endsWith(ENDING) && !file.equals(ClassList.FILE) && !file.startsWith("."))
+                .map(file -> file.substring(0, file.length() - ENDING.length()));
+    }
+
+    /** Whether an output folder has corrections of one of its videos. */
+    public static boolean correctsAny(FileSystem files, Location output, List<SourceVideo> videos) {
+        Set<String> ids = videos.stream().map(SourceVideo::videoId).collect(Collectors.toSet());
+        Set<String> digests = videos.stream().map(SourceVideo::digest).collect(Collectors.toSet());
+        List<FileSystem.Entry> entries = new ArrayList<>();
+        files.list(output.resolve(OutputNames.CHECKED), entries::add);
+        return entries.stream()
+                .anyMatch(entry -> name(entry)
+                        .flatMap(name -> CorrectionFile.read(files, entry.location())
+                                .filter(file -> !file.tracks().isEmpty()
+                                        || !file.removed().isEmpty())
+                                .filter(file -> file.video() == null
+                                        ? ids.contains(name)
+                                        : digests.contains(file.video().digest())))
+                        .isPresent());
     }
 
     private static Location folder(String output) {

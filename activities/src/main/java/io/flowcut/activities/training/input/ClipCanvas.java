@@ -75,8 +75,10 @@ final class ClipCanvas {
         }
         placeDescriptors(pictures.allDescriptors(), placement);
         for (Segment.SegmentObject object : largestFirst(found, firstMask)) {
-            if (objects.size() < MOST_OBJECTS) {
-                byte[] mask = mask(object.masks().subList(firstMask, firstMask + frames), placement);
+            byte[] mask = mask(object.masks().subList(firstMask, firstMask + frames), placement);
+            if (objects.size() == MOST_OBJECTS) {
+                hide(mask);
+            } else {
                 objects.add(new ObjectLabel(object.className(), object.score()));
                 byte label = (byte) objects.size();
                 for (int i = 0; i < mask.length; i++) {
@@ -91,7 +93,7 @@ final class ClipCanvas {
         }
     }
 
-    /** Makes pixels without an object grey, so that the objects that nobody looked for are not learned as background. */
+    /** Makes pixels without an object grey, so that the objects that nobody looked for, or that find no room, are not learned as background. */
     private void hide(byte[] mask) {
         IntPredicate hidden = pixel -> mask[pixel] < 0 && labels[pixel] == 0;
         IntStream.range(0, labels.length).filter(hidden).forEach(i -> Arrays.fill(rgb, 3 * i, 3 * i + 3, GREY));

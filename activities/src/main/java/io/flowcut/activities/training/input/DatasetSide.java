@@ -47,7 +47,7 @@ public final class DatasetSide {
         return objects.getOrDefault(entry.id(), List.of()).size();
     }
 
-    /** Whether a segment has all objects of complete frames. It lacks those that moved too far, which a segment of closer frames then has. */
+    /** Whether a segment has all objects of complete frames. In datasets of earlier releases, it lacks those that moved too far. */
     boolean isComplete(int index) {
         VisFile.Origin origin = origin(index);
         return isInCompleteFrames(origin)

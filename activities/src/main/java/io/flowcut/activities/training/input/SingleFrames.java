@@ -1,19 +1,20 @@
 package io.flowcut.activities.training.input;
 
 import io.flowcut.activities.dataset.vis.VisFile;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import io.flowcut.activities.training.input.Examples.Example;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Each labelled frame of a dataset once, with the objects of all segments that hold it. A single segment lacks the objects that moved too far
+ * Each labelled frame of a dataset once, with the objects of all segments that hold it. In datasets of earlier releases, a segment lacks the objects that moved too far
  * between its frames, and a model would learn them as background.
  */
 final class SingleFrames implements Examples {
@@ -25,12 +26,20 @@ final class SingleFrames implements Examples {
 
     private record Place(String video, int frame) {}
 
+    private record Found(int segment, Segment.SegmentObject object) {
+        /** The objects of one segment are different ones, however much they overlap. */
+        boolean repeats(Found other) {
+            return segment != other.segment
+                    && object.masks().get(0).iou(other.object.masks().get(0)) > SAME;
+        }
+    }
+
     SingleFrames(DatasetSide side) {
         this.side = side;
         Map<Place, List<Integer>> segments = new LinkedHashMap<>();
         for (int index = 0; index < side.size(); index++) {
             VisFile.Origin origin = side.origin(index);
-            for (int frame : origin.frames()) {
+            for (int frame : new LinkedHashSet<>(origin.frames())) {
                 segments.computeIfAbsent(new Place(origin.videoId(), frame), any -> new ArrayList<>())
                         .add(index);
             }
@@ -49,20 +58,22 @@ final class SingleFrames implements Examples {
         List<LabelledSegment> segments = segmentsByFrame.get(index).getValue().stream()
                 .map(side::segment)
                 .toList();
-        List<Segment.SegmentObject> distinct = new ArrayList<>();
-        segments.stream()
-                .flatMap(labelled -> inFrame(labelled.segment(), frame))
-                .sorted(Comparator.comparingDouble(Segment.SegmentObject::score).reversed())
-                .forEachOrdered(object -> {
-                    Rle mask = object.masks().get(0);
-                    if (distinct.stream().noneMatch(kept -> kept.masks().get(0).iou(mask) > SAME)) {
-                        distinct.add(object);
+        List<Found> distinct = new ArrayList<>();
+        IntStream.range(0, segments.size())
+                .boxed()
+                .flatMap(at -> inFrame(segments.get(at).segment(), frame).map(object -> new Found(at, object)))
+                .sorted(Comparator.comparingDouble(
+                                (Found found) -> found.object().score())
+                        .reversed())
+                .forEachOrdered(found -> {
+                    if (distinct.stream().noneMatch(found::repeats)) {
+                        distinct.add(found);
                     }
                 });
         return new Example(
                 segments.get(0).video(),
                 List.of(frame),
-                distinct,
+                distinct.stream().map(Found::object).toList(),
                 segments.get(0).video().isComplete(List.of(frame)));
     }
 

@@ -30,4 +30,18 @@ class SingleFramesTest {
                     .containsExactly(1, 2, 1);
         }
     }
+
+    @Test
+    void objectsOfOneSegmentStayApartHoweverMuchTheyOverlap(@TempDir Path folder) throws IOException {
+        Storage storage = Storage.local(new MemoryStore());
+        RedBoxes boxes = RedBoxes.local(folder, storage, 3, 2).write(1);
+        Path file = folder.resolve("dataset/train.json");
+        ObjectNode train = (ObjectNode) Json.COMPACT.readTree(file.toFile());
+        // The second object of the first segment gets the masks that the red box has a frame later.
+        ((ObjectNode) train.at("/annotations/1")).set("segmentations", train.at("/annotations/2/segmentations"));
+        Json.COMPACT.writeValue(file.toFile(), train);
+        try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
+            assertThat(new SingleFrames(dataset.train()).get(0).objects()).hasSize(2);
+        }
+    }
 }

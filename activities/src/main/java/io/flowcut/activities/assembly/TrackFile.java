@@ -1,0 +1,76 @@
+package io.flowcut.activities.assembly;
+
+import io.flowcut.activities.dataset.LabelFiles;
+import io.flowcut.activities.dataset.benchmark.DatasetOpener;
+import io.flowcut.activities.dataset.benchmark.LabelledDataset;
+import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackClass;
+import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads annotations.json of a labelling run, one video at a time. */
+final class TrackFile {
+    private final LabelledDataset dataset;
+    private final Map<Integer, String> classes;
+    private final Map<String, LabelledVideo> videos = new HashMap<>();
+
+    /**
+     * The labels of a video.
+     *
+     * @param files file of each of its frames, relative to the folder of all videos
+     */
+    record Labels(List<Track> tracks, List<String> files) {
+        static final Labels NONE = new Labels(List.of(), List.of());
+    }
+
+    private TrackFile(Path file) {
+        dataset = new DatasetOpener(Optional.empty()).open(file);
+        classes = dataset.categoryNames();
+        dataset.videos().forEach(video -> videos.put(video.name(), video));
+    }
+
+    /**
+     * Opens the tracks of an output folder; empty where the file is missing or was changed.
+     *
+     * @param digest SHA-256 that run.json names
+     * @param copies takes the file if it lies in S3
+     */
+    static Optional<TrackFile> open(LabelFiles files, String folder, @Nullable String digest, Path copies) {
+        Location file = Location.of(folder).resolve(OutputNames.ANNOTATIONS);
+        if (files.files().stat(file).isEmpty()
+                || !files.digest(folder, file.name()).equals(digest)) {
+            return Optional.empty();
+        }
+        return Optional.of(new TrackFile(file.path().orElseGet(() -> {
+            Path copy = copies.resolve(file.name());
+            files.files().copy(file, Location.of(copy));
+            return copy;
+        })));
+    }
+
+    Labels of(String videoId, StepProgress progress) {
+        LabelledVideo video = videos.get(videoId);
+        if (video == null) {
+            return Labels.NONE;
+        }
+        List<Track> tracks = new ArrayList<>();
+        dataset.tracks(video, track -> {
+            if (!track.masks().isEmpty()) {
+                TrackClass named = new TrackClass(Objects.requireNonNull(classes.get(track.category())), null);
+                tracks.add(new Track(tracks.size() + 1, track.score(), track.masks(), named));
+            }
+            progress.finished(tracks.size());
+        });
+        return new Labels(tracks, dataset.frameNames(video));
+    }
+}
