@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32;
+import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReader;
@@ -48,6 +49,9 @@ public final class PalettePng {
     private static final long MAX_PIXELS = 1L << 27;
     /** Deflate packs at most 1032 bytes into one (RFC 1951: a bit each for length and distance of 258 bytes). */
     private static final long MAX_PACKING = 1032;
+
+    /** The best of zlib's fast levels. Its default takes four times as long, to save one to three kilobytes a frame. */
+    private static final int LEVEL = 3;
 
     /** The palette: red, green, blue of index 0, then of index 1, to 255. */
     public static byte[] palette() {
@@ -104,8 +108,11 @@ public final class PalettePng {
 
     private static byte[] deflated(byte[] content) throws IOException {
         ByteArrayOutputStream packed = new ByteArrayOutputStream(1 << 14);
-        try (DeflaterOutputStream out = new DeflaterOutputStream(packed)) {
+        Deflater deflater = new Deflater(LEVEL);
+        try (DeflaterOutputStream out = new DeflaterOutputStream(packed, deflater, 1 << 14)) {
             out.write(content);
+        } finally {
+            deflater.end();
         }
         return packed.toByteArray();
     }

@@ -2,12 +2,15 @@ package io.flowcut.activities.label;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
 import io.flowcut.activities.dataset.export.YouTubeVisWriter;
+import io.flowcut.activities.dataset.export.YouTubeVisWriter.RunLengths;
+import io.flowcut.activities.mask.RecentMasks;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
@@ -243,16 +246,40 @@ public final class DatasetAssembly {
         return parts;
     }
 
+    /** A stored {@link Segment} without its masks, which take long to read. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    private record Frames(List<Integer> frames) {}
+
+    /** A stored {@link Segment} with the text of its masks. */
+    private record Unparsed(List<Integer> frames, List<Instance> objects) {
+        private record Instance(
+                double score,
+                List<RunLengths> masks,
+                @Nullable String category) {}
+
+        Segment parse(RecentMasks masks) {
+            return new Segment(
+                    frames,
+                    objects.stream()
+                            .map(object -> new Segment.SegmentObject(
+                                    object.score(),
+                                    object.masks().stream()
+                                            .map(mask -> masks.parse(mask.counts()))
+                                            .toList(),
+                                    object.category()))
+                            .toList());
+        }
+    }
+
     private void writeSegments(Iterable<VideoResult> videos, Runnable passed, YouTubeVisWriter writer)
             throws IOException {
         try (writer) {
             for (VideoResult video : videos) {
                 VideoInfo info = video.info();
                 List<String> frameNames = names.of(info);
-                try (JsonLines.Reader<Segment> segments = JsonLines.open(store, video.segments(), Segment.class)) {
+                try (JsonLines.Reader<Frames> segments = JsonLines.open(store, video.segments(), Frames.class)) {
                     while (segments.hasNext()) {
-                        Segment next = segments.next();
-                        List<Integer> frames = next.frames();
+                        List<Integer> frames = segments.next().frames();
                         List<String> files = frames.stream()
                                 .map(frame -> file(info, frameNames.get(frame)))
                                 .toList();
@@ -269,9 +296,11 @@ public final class DatasetAssembly {
             }
             long segment = 0;
             for (VideoResult video : videos) {
-                try (JsonLines.Reader<Segment> segments = JsonLines.open(store, video.segments(), Segment.class)) {
+                RecentMasks masks =
+                        new RecentMasks(video.info().width(), video.info().height());
+                try (JsonLines.Reader<Unparsed> segments = JsonLines.open(store, video.segments(), Unparsed.class)) {
                     while (segments.hasNext()) {
-                        Segment next = segments.next();
+                        Segment next = segments.next().parse(masks);
                         segment++;
                         writer.objects(segment, next);
                         passed.run();

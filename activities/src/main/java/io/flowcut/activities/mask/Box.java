@@ -34,6 +34,12 @@ public record Box(int left, int top, int width, int height) {
                 Math.max(0, Math.min(bottom(), other.bottom()) - y));
     }
 
+    /** Whether it shares a pixel with another one. */
+    public boolean meets(Box other) {
+        return Math.max(left, other.left) < Math.min(right(), other.right())
+                && Math.max(top, other.top) < Math.min(bottom(), other.bottom());
+    }
+
     public Box moved(int x, int y) {
         return new Box(left + x, top + y, width, height);
     }

@@ -13,8 +13,12 @@ public record BoxedMask(Box box, BinaryMask inside) {
     public static BoxedMask of(Rle mask) {
         Box box = mask.box();
         BinaryMask inside = BinaryMask.empty(box.width(), box.height());
-        mask.forEachPixel(pixel -> inside.pixels()[
-                (pixel / mask.width() - box.top()) * box.width() + pixel % mask.width() - box.left()] = 1);
+        mask.forEachColumnRun((x, top, length) -> {
+            int at = (top - box.top()) * box.width() + x - box.left();
+            for (int i = 0; i < length; i++) {
+                inside.pixels()[at + i * box.width()] = 1;
+            }
+        });
         return new BoxedMask(box, inside);
     }
 

@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntBinaryOperator;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A mask as run lengths in the COCO format: pixels are counted down the columns, columns from the left; the first run
@@ -37,6 +39,9 @@ public final class Rle {
     private final String compressed;
 
     private final long area;
+
+    /** Found when it is first asked for. Threads that race find the same. */
+    private @Nullable Box box;
 
     private Rle(int width, int height, int[] runs) {
         this.width = width;
@@ -253,7 +258,22 @@ public final class Rle {
 
     /** The run lengths, outside first. */
     public int[] counts() {
-        return read(compressed, (long) width * height);
+        // Unlike a text that is parsed, this one needs no checks, which would take most of the time.
+        byte[] text = compressed.getBytes(StandardCharsets.ISO_8859_1);
+        int[] runs = new int[text.length];
+        int count = 0;
+        for (int position = 0; position < text.length; count++) {
+            long value = 0;
+            int shift = 0;
+            int code;
+            do {
+                code = text[position++] - FIRST_CODE;
+                value |= (long) (code & BITS) << shift;
+                shift += 5;
+            } while ((code & MORE) != 0);
+            runs[count] = (int) (value << -shift >> -shift) + (count > 2 ? runs[count - 2] : 0);
+        }
+        return Arrays.copyOf(runs, count);
     }
 
     public BinaryMask decode() {
@@ -271,24 +291,36 @@ public final class Rle {
         if (target.length != width * height) {
             throw new IllegalArgumentException("not an image of " + width + "x" + height);
         }
-        forEachPixel(pixel -> target[pixel] = value);
+        forEachColumnRun((x, top, length) -> {
+            for (int y = top; y < top + length; y++) {
+                target[y * width + x] = value;
+            }
+        });
     }
 
     /** Visits {@code y * width + x} of every pixel inside the mask, down the columns, columns from the left. */
     public void forEachPixel(IntConsumer visitor) {
-        int[] runs = counts();
-        int position = runs[0];
-        for (int i = 1; i < runs.length; i += 2) {
-            int x = position / height;
-            int y = position % height;
-            for (int left = runs[i]; left > 0; left--) {
+        forEachColumnRun((x, top, length) -> {
+            for (int y = top; y < top + length; y++) {
                 visitor.accept(y * width + x);
-                if (++y == height) {
-                    y = 0;
-                    x++;
-                }
             }
-            position += runs[i] + (i + 1 < runs.length ? runs[i + 1] : 0);
+        });
+    }
+
+    /** Pixels inside a mask, one below the other. */
+    interface ColumnRuns {
+        void visit(int x, int top, int length);
+    }
+
+    /** Far quicker than {@link #forEachPixel}, whose call for each pixel cannot be inlined. */
+    void forEachColumnRun(ColumnRuns visitor) {
+        int[] runs = counts();
+        for (int i = 0, start = 0; i < runs.length; start += runs[i++]) {
+            for (int pixel = start; i % 2 == 1 && pixel < start + runs[i]; ) {
+                int length = Math.min(start + runs[i] - pixel, height - pixel % height);
+                visitor.visit(pixel / height, pixel % height, length);
+                pixel += length;
+            }
         }
     }
 
@@ -348,8 +380,23 @@ public final class Rle {
 
     /** Smallest upright box around the mask as x, y, width, height in pixels; all zero for an empty mask. */
     public int[] boundingBox() {
+        Box around = box();
+        return new int[] {around.left(), around.top(), around.width(), around.height()};
+    }
+
+    /** The same as a box. */
+    public Box box() {
+        Box known = box;
+        if (known == null) {
+            known = findBox();
+            box = known;
+        }
+        return known;
+    }
+
+    private Box findBox() {
         if (area == 0) {
-            return new int[4];
+            return new Box(0, 0, 0, 0);
         }
         int left = width;
         int top = height;
@@ -368,13 +415,7 @@ public final class Rle {
             bottom = Math.max(bottom, firstColumn == lastColumn ? last % height : height - 1);
             position = last + 1 + (i + 1 < runs.length ? runs[i + 1] : 0);
         }
-        return new int[] {left, top, right - left + 1, bottom - top + 1};
-    }
-
-    /** The same as a box. */
-    public Box box() {
-        int[] box = boundingBox();
-        return new Box(box[0], box[1], box[2], box[3]);
+        return new Box(left, top, right - left + 1, bottom - top + 1);
     }
 
     /** All pixels of a frame. */
@@ -394,12 +435,18 @@ public final class Rle {
 
     /** The pixels that another mask does not have. */
     public Rle without(Rle other) {
-        if (intersection(this, other) == 0) {
-            return this;
+        return without(List.of(other));
+    }
+
+    /** The pixels that none of some other masks has. */
+    public Rle without(List<Rle> others) {
+        int[] runs = counts();
+        for (Rle other : others) {
+            requireSameSize(this, other);
+            runs = combine(runs, other.counts(), (own, theirs) -> own & ~theirs);
         }
-        BinaryMask rest = decode();
-        other.paint(rest.pixels(), (byte) 0);
-        return encode(rest);
+        Rle rest = new Rle(width, height, runs);
+        return rest.area == area ? this : rest;
     }
 
     /** Intersection over union with another mask of the same size, in [0, 1]; 0 when both are empty. */
@@ -408,9 +455,25 @@ public final class Rle {
         return shared == 0 ? 0 : (double) shared / (area + other.area - shared);
     }
 
+    /** What {@link #iou} cannot exceed, by the boxes and areas alone. */
+    public double mostIou(Rle other) {
+        if (!box().meets(other.box())) {
+            return 0;
+        }
+        long shared = Math.min(box().within(other.box()).area(), Math.min(area, other.area));
+        return (double) shared / (area + other.area - shared);
+    }
+
     /** Number of pixels inside both of two masks of the same size. */
     public static long intersection(Rle first, Rle second) {
         requireSameSize(first, second);
+        if (first.equals(second)) {
+            return first.area;
+        }
+        // In a crowd most masks are far apart. Finding a box takes as long as this does, so only known ones help.
+        if (first.box != null && second.box != null && !first.box.meets(second.box)) {
+            return 0;
+        }
         int[] a = first.counts();
         int[] b = second.counts();
         // Positions are ends of runs; the picture ends where either list does, as both end at the last pixel.
@@ -459,8 +522,12 @@ public final class Rle {
 
     private static Rle merge(Rle first, Rle second, boolean intersect) {
         requireSameSize(first, second);
-        int[] a = first.counts();
-        int[] b = second.counts();
+        IntBinaryOperator rule = intersect ? (a, b) -> a & b : (a, b) -> a | b;
+        return new Rle(first.width, first.height, combine(first.counts(), second.counts(), rule));
+    }
+
+    /** @param rule makes a pixel of those of both masks; 1 is inside, and 0 outside */
+    private static int[] combine(int[] a, int[] b, IntBinaryOperator rule) {
         RunBuilder runs = new RunBuilder(a.length + b.length);
         int i = 0;
         int j = 0;
@@ -468,7 +535,7 @@ public final class Rle {
         int leftB = b[0];
         while (true) {
             int step = Math.min(leftA, leftB);
-            boolean inside = ((intersect ? i & j : i | j) & 1) == 1;
+            boolean inside = rule.applyAsInt(i & 1, j & 1) == 1;
             runs.add(inside, step);
             leftA -= step;
             leftB -= step;
@@ -479,7 +546,7 @@ public final class Rle {
                 leftB = b[j];
             }
             if (i >= a.length || j >= b.length) {
-                return new Rle(first.width, first.height, runs.toArray());
+                return runs.toArray();
             }
         }
     }

@@ -66,17 +66,15 @@ public final class MaskMatcher {
             Arrays.fill(none, NONE);
             return none;
         }
-        // In a crowd most pairs are far apart, which their boxes show without a pass over their runs.
-        List<Box> boxes = later.stream().map(Rle::box).toList();
         double[][] cost = new double[earlier.size()][later.size()];
         for (int i = 0; i < cost.length; i++) {
             Rle mask = earlier.get(i);
-            Box box = mask.box();
             for (int j = 0; j < cost[i].length; j++) {
                 if (sameObject.test(i, j)) {
                     cost[i][j] = cost(alignedIou(mask, later.get(j)));
                 } else {
-                    cost[i][j] = cost(box.within(boxes.get(j)).area() == 0 ? 0 : mask.iou(later.get(j)));
+                    // In a crowd most pairs are far apart, which shows without a pass over their runs.
+                    cost[i][j] = cost(mask.mostIou(later.get(j)) > minIou ? mask.iou(later.get(j)) : 0);
                 }
             }
         }

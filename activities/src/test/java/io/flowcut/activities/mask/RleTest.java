@@ -90,7 +90,9 @@ class RleTest {
             assertThat(rleA.area()).isEqualTo(a.area());
             BinaryMask union = BinaryMask.empty(width, height);
             BinaryMask shared = BinaryMask.empty(width, height);
+            BinaryMask rest = BinaryMask.empty(width, height);
             for (int i = 0; i < width * height; i++) {
+                rest.pixels()[i] = (byte) (a.pixels()[i] & ~b.pixels()[i]);
                 union.pixels()[i] = (byte) (a.pixels()[i] | b.pixels()[i]);
                 shared.pixels()[i] = (byte) (a.pixels()[i] & b.pixels()[i]);
             }
@@ -99,7 +101,13 @@ class RleTest {
             assertThat(Rle.intersection(rleA, rleB)).isEqualTo(shared.area());
             double iou = union.area() == 0 ? 0 : (double) shared.area() / union.area();
             assertThat(rleA.iou(rleB)).isEqualTo(iou, within(1e-12));
+            assertThat(rleA.without(rleB)).isEqualTo(Rle.encode(rest));
+            assertThat(Rle.encode(union).without(List.of(rleA, rleB)).area()).isZero();
             assertThat(rleA.boundingBox()).isEqualTo(box(a));
+            assertThat(rleB.boundingBox()).isEqualTo(box(b));
+            assertThat(Rle.intersection(rleA, rleB))
+                    .as("once the boxes are known")
+                    .isEqualTo(shared.area());
         }
     }
 

@@ -57,8 +57,8 @@ public final class CheckedTracks {
     /** In the order of writing: a track that moves to another file is in that one before it leaves its own. */
     private final Map<String, CorrectionFile> unwritten = new LinkedHashMap<>();
 
-    /** The numbers of the checked tracks that {@link #applyToAll} put into each video, by its id. */
-    private final Map<String, Set<Integer>> appliedTracks = new HashMap<>();
+    /** By the id of the video. Writing an output needs its corrected tracks twice, for the masks and for the label files. */
+    private final Map<String, Applied> applied = new HashMap<>();
 
     private final Set<String> appliedDigests = new HashSet<>();
     private final Set<String> appliedClasses = new HashSet<>();
@@ -68,6 +68,14 @@ public final class CheckedTracks {
 
     /** What is held in memory of a file. */
     private record Stored(Video video, Instant modified, Set<String> classes) {}
+
+    /**
+     * A video before and after its corrections.
+     *
+     * @param tracks the numbers of the checked ones
+     */
+    private record Applied(
+            VideoResult found, MatchingConfig matching, VideoResult result, Set<Integer> tracks, Set<String> classes) {}
 
     /**
      * @param output URI of the output folder, or of where a run stages its outputs
@@ -268,6 +276,7 @@ public final class CheckedTracks {
     }
 
     private void put(String name, Video video, Corrections corrections) {
+        applied.clear();
         unwritten.put(name, new CorrectionFile(video, corrections));
         note(name, video, Instant.MAX, corrections.tracks());
     }
@@ -331,7 +340,23 @@ public final class CheckedTracks {
 
     /** A video with its checked tracks, and training segments of all tracks; the same where nothing was corrected. */
     public VideoResult apply(VideoResult video, MatchingConfig matching) {
-        return has(video.info()) ? apply(of(video.info()), video, matching, store) : video;
+        return has(video.info()) ? applied(video, matching).result() : video;
+    }
+
+    private Applied applied(VideoResult video, MatchingConfig matching) {
+        String id = video.info().source().videoId();
+        Applied known = applied.get(id);
+        if (known == null || !known.found().equals(video) || !known.matching().equals(matching)) {
+            Corrections corrections = of(video.info());
+            known = new Applied(
+                    video,
+                    matching,
+                    apply(corrections, video, matching, store),
+                    corrections.tracks().stream().map(one -> one.track().id()).collect(Collectors.toSet()),
+                    corrections.tracks().stream().map(CheckedTrack::category).collect(Collectors.toSet()));
+            applied.put(id, known);
+        }
+        return known;
     }
 
     private static VideoResult apply(
@@ -358,19 +383,13 @@ public final class CheckedTracks {
         outcomes.labelled(found).forEach(this::recognise);
         return outcomes.replace(found, video -> {
             Optional<VideoResult> other = standIn == null ? Optional.empty() : standIn.apply(video);
+            appliedDigests.add(video.info().digest());
             if (other.isPresent() || !has(video.info())) {
-                appliedDigests.add(video.info().digest());
                 return other;
             }
-            Corrections corrections = of(video.info());
-            Set<Integer> ids = new HashSet<>();
-            for (CheckedTrack checked : corrections.tracks()) {
-                ids.add(checked.track().id());
-                appliedClasses.add(checked.category());
-            }
-            appliedTracks.put(video.info().source().videoId(), ids);
-            appliedDigests.add(video.info().digest());
-            return Optional.of(apply(corrections, video, matching, store));
+            Applied corrected = applied(video, matching);
+            appliedClasses.addAll(corrected.classes());
+            return Optional.of(corrected.result());
         });
     }
 
@@ -381,7 +400,8 @@ public final class CheckedTracks {
 
     /** Whether a track that {@link #applyToAll} gave a video is a checked one. */
     public boolean isChecked(VideoInfo video, int track) {
-        return appliedTracks.getOrDefault(video.source().videoId(), Set.of()).contains(track);
+        Applied corrected = applied.get(video.source().videoId());
+        return corrected != null && corrected.tracks().contains(track);
     }
 
     /** A file whose video nothing tells, as one of an earlier format that was copied here, is known by the tracks that it was made on. */

@@ -1,6 +1,7 @@
 package io.flowcut.activities.dataset.correction;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.activities.dataset.correction.NearbyTracks.Near;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackClass;
@@ -15,11 +16,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +61,12 @@ public record Corrections(
                     .map(mask -> new TrackMask(mask.getKey(), mask.getValue(), 1))
                     .toList();
             return new CheckedTrack(new Track(id, 1, sure), category, layers);
+        }
+
+        /** The track with the class that a person gave it, if any. */
+        Track named() {
+            TrackClass given = category.equals(OBJECT) ? null : new TrackClass(category, null);
+            return new Track(track.id(), track.score(), track.masks(), given);
         }
 
         /** A track on layer 0. */
@@ -112,14 +121,22 @@ public record Corrections(
 
     /** Puts the checked tracks in the place of what a labelling found of the same objects. */
     public List<Track> merge(List<Track> found) {
-        List<Track> all = new ArrayList<>(
-                tracks.stream().map(checked -> named(checked, found)).toList());
+        NearbyTracks<Track> classed = new NearbyTracks<>(
+                found.stream().filter(track -> track.named() != null).toList(), Track::masks);
+        NearbyTracks<CheckedTrack> checked =
+                new NearbyTracks<>(tracks, one -> one.track().masks());
+        NearbyTracks<List<TrackMask>> gone = new NearbyTracks<>(removed, masks -> masks);
+        List<Track> all =
+                new ArrayList<>(tracks.stream().map(one -> named(one, classed)).toList());
         Set<Integer> ids = new HashSet<>(all.stream().map(Track::id).toList());
         List<Track> homeless = new ArrayList<>();
         for (Track track : found) {
-            unreplaced(track).forEach(piece -> (ids.add(piece.id()) ? all : homeless).add(piece));
+            unreplaced(track, checked, gone).forEach(piece -> (ids.add(piece.id()) ? all : homeless).add(piece));
         }
-        homeless.forEach(track -> all.add(track.numbered(free(ids))));
+        PrimitiveIterator.OfInt free = IntStream.iterate(1, id -> id + 1)
+                .filter(id -> !ids.contains(id))
+                .iterator();
+        homeless.forEach(track -> all.add(track.numbered(free.nextInt())));
         all.sort((a, b) -> Integer.compare(a.id(), b.id()));
         return all;
     }
@@ -128,7 +145,8 @@ public record Corrections(
      * What stays of a track that was found: the pieces of which people said nothing. A correction of ten seconds, of a region or of every
      * second frame does not take its object out of the rest of the video. The pieces have the name that people gave the object.
      */
-    private List<Track> unreplaced(Track track) {
+    private List<Track> unreplaced(
+            Track track, NearbyTracks<CheckedTrack> checked, NearbyTracks<List<TrackMask>> gone) {
         if (left.contains(digest(track.masks()))) {
             return List.of(track);
         }
@@ -141,7 +159,9 @@ public record Corrections(
                         Collectors.toList()));
         Set<String> names = new HashSet<>();
         List<List<TrackMask>> kept = pieces.values().stream()
-                .map(piece -> left.contains(digest(piece)) ? piece : unreplaced(piece, names))
+                .map(piece -> left.contains(digest(piece))
+                        ? piece
+                        : unreplaced(piece, checked.of(piece), gone.of(piece), names))
                 .filter(piece -> !piece.isEmpty())
                 .toList();
         if (kept.stream().mapToInt(List::size).sum() == track.masks().size()) {
@@ -156,20 +176,20 @@ public record Corrections(
     }
 
     /** @param names gets the classes of the checked tracks of the same object */
-    private List<TrackMask> unreplaced(List<TrackMask> piece, Set<String> names) {
-        List<SampledTrack> near = new ArrayList<>();
+    private List<TrackMask> unreplaced(
+            List<TrackMask> piece,
+            List<Near<CheckedTrack>> near,
+            List<Near<List<TrackMask>>> removedNear,
+            Set<String> names) {
         List<SampledTrack> same = new ArrayList<>();
-        for (CheckedTrack checked : tracks) {
-            SampledTrack.beside(checked.track().masks(), piece).ifPresent(one -> {
-                near.add(one);
-                if (one.isSame(piece)) {
-                    same.add(one);
-                    names.add(checked.category());
-                }
-            });
+        for (Near<CheckedTrack> checked : near) {
+            if (checked.sampled().isSame(piece)) {
+                same.add(checked.sampled());
+                names.add(checked.track().category());
+            }
         }
-        List<SampledTrack> gone = removed.stream()
-                .flatMap(masks -> SampledTrack.beside(masks, piece).stream())
+        List<SampledTrack> gone = removedNear.stream()
+                .map(Near::sampled)
                 .filter(one -> one.isSame(piece))
                 .toList();
         IntPredicate replaced = frame -> same.stream().anyMatch(one -> one.has(frame));
@@ -178,7 +198,7 @@ public record Corrections(
                 .anyMatch(mask -> !replaced.test(mask.getKey()));
         List<TrackMask> rest = piece.stream()
                 .filter(mask -> !replaced.test(mask.frame()) && !takenAway.test(mask.frame()))
-                .filter(mask -> near.stream().noneMatch(one -> one.shows(mask)))
+                .filter(mask -> near.stream().noneMatch(one -> one.sampled().shows(mask)))
                 .toList();
         // A deleted object stays away also where it is found for a few frames more.
         boolean deleted = same.isEmpty() && !gone.isEmpty() && !left.contains(digest(rest));
@@ -186,19 +206,19 @@ public record Corrections(
     }
 
     /** A person's name always wins. Where they gave none, the track has the class that was found for the same object. */
-    static Track named(CheckedTrack checked, List<Track> found) {
+    private static Track named(CheckedTrack checked, NearbyTracks<Track> found) {
         Track track = checked.track();
-        TrackClass named = checked.category().equals(OBJECT)
-                ? found.stream()
-                        .filter(other -> other.named() != null
-                                && SampledTrack.beside(track.masks(), other.masks())
-                                        .filter(one -> one.isSame(other.masks()))
-                                        .isPresent())
-                        .findFirst()
-                        .map(Track::named)
-                        .orElse(null)
-                : new TrackClass(checked.category(), null);
-        return new Track(track.id(), track.score(), track.masks(), named);
+        List<Near<Track>> near = checked.category().equals(OBJECT) ? found.of(track.masks()) : List.of();
+        if (near.isEmpty()) {
+            return checked.named();
+        }
+        SampledTrack sampled = new SampledTrack(track.masks());
+        return near.stream()
+                .map(Near::track)
+                .filter(other -> sampled.isSame(other.masks()))
+                .findFirst()
+                .map(other -> new Track(track.id(), track.score(), track.masks(), other.named()))
+                .orElseGet(checked::named);
     }
 
     /** What is seen of merged tracks; one that is hidden in all its frames is left out. */

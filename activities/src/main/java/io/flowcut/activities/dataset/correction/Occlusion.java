@@ -6,6 +6,7 @@ import io.flowcut.activities.matching.MasksByFrame;
 import io.flowcut.activities.matching.MasksByFrame.Seen;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -47,17 +48,24 @@ final class Occlusion {
                         .thenComparing(seen -> seen.mask().mask().area())
                         .thenComparing(seen -> seen.track().id()))
                 .toList();
-        Rle ofAll = null;
-        Rle ofChecked = null;
-        for (Seen<Track> seen : frontToBack) {
-            Rle mask = seen.mask().mask();
-            Rle before = isChecked(seen) ? ofAll : ofChecked;
-            if (before != null && Rle.intersection(mask, before) > 0) {
-                cut.computeIfAbsent(seen.track().id(), id -> new HashMap<>())
-                        .put(seen.mask().frame(), mask.without(before));
+        List<Rle> masks = frontToBack.stream().map(seen -> seen.mask().mask()).toList();
+        // A checked mask is hidden by all before it, and any other by those up to the last checked one.
+        int hiding = 0;
+        for (int i = 0; i < masks.size(); i++) {
+            Seen<Track> seen = frontToBack.get(i);
+            Rle mask = masks.get(i);
+            List<Rle> over = new ArrayList<>();
+            for (Rle other : masks.subList(0, isChecked(seen) ? i : hiding)) {
+                if (other.box().meets(mask.box())) {
+                    over.add(other);
+                }
             }
-            ofAll = ofAll == null ? mask : Rle.merge(List.of(ofAll, mask), false);
-            ofChecked = isChecked(seen) ? ofAll : ofChecked;
+            Rle rest = over.isEmpty() ? mask : mask.without(over);
+            if (rest.area() < mask.area()) {
+                cut.computeIfAbsent(seen.track().id(), id -> new HashMap<>())
+                        .put(seen.mask().frame(), rest);
+            }
+            hiding = isChecked(seen) ? i + 1 : hiding;
         }
     }
 

@@ -2,11 +2,12 @@ package io.flowcut.activities.dataset.correction;
 
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.TrackMask;
-import java.util.DoubleSummaryStatistics;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.function.ToDoubleBiFunction;
 import java.util.stream.IntStream;
 
 /** The masks of a track, to be compared with those of a labelling at another rate: a mask stands for the frames until the next one is due. */
@@ -22,19 +23,6 @@ final class SampledTrack {
                 .map(i -> track.get(i).frame() - track.get(i - 1).frame())
                 .min()
                 .orElse(1);
-    }
-
-    /** The track, where another one is in some of the same time; most tracks of a long video never meet. */
-    static Optional<SampledTrack> beside(List<TrackMask> track, List<TrackMask> other) {
-        return endsBefore(track, other) || endsBefore(other, track)
-                ? Optional.empty()
-                : Optional.of(new SampledTrack(track));
-    }
-
-    private static boolean endsBefore(List<TrackMask> some, List<TrackMask> others) {
-        return some.isEmpty()
-                || others.isEmpty()
-                || some.get(some.size() - 1).frame() < others.get(0).frame();
     }
 
     boolean has(int frame) {
@@ -56,14 +44,24 @@ final class SampledTrack {
     boolean isSame(List<TrackMask> other) {
         // The object moves between frames, so neighbours are compared only where no frame has both masks.
         boolean exact = other.stream().anyMatch(mask -> has(mask.frame()));
-        DoubleSummaryStatistics ious = new DoubleSummaryStatistics();
+        List<Map.Entry<Rle, Rle>> pairs = new ArrayList<>();
         int shared = 0;
         for (TrackMask mask : other) {
             Optional<Map.Entry<Integer, Rle>> own = standingFor(mask.frame());
             shared += own.isPresent() ? 1 : 0;
             own.filter(one -> !exact || one.getKey() == mask.frame())
-                    .ifPresent(one -> ious.accept(one.getValue().iou(mask.mask())));
+                    .ifPresent(one -> pairs.add(Map.entry(one.getValue(), mask.mask())));
         }
-        return 2 * shared >= Math.min(other.size(), masks.size()) && ious.getAverage() >= Pieces.SAME_OBJECT;
+        return 2 * shared >= Math.min(other.size(), masks.size())
+                && match(pairs, Rle::mostIou)
+                && match(pairs, Rle::iou);
+    }
+
+    private static boolean match(List<Map.Entry<Rle, Rle>> pairs, ToDoubleBiFunction<Rle, Rle> iou) {
+        return pairs.stream()
+                        .mapToDouble(pair -> iou.applyAsDouble(pair.getKey(), pair.getValue()))
+                        .average()
+                        .orElse(0)
+                >= Pieces.SAME_OBJECT;
     }
 }

@@ -39,9 +39,11 @@ final class SharedCorrections {
         Set<Integer> ids = before.stream().map(one -> one.track().id()).collect(Collectors.toSet());
         others.forEach((file, corrections) -> {
             List<CheckedTrack> shown = new ArrayList<>();
+            NearbyTracks<CheckedTrack> earlier =
+                    new NearbyTracks<>(before, one -> one.track().masks());
             for (CheckedTrack stored : corrections.tracks()) {
                 Track track = stored.track();
-                List<TrackMask> masks = withoutThoseOf(before, track.masks());
+                List<TrackMask> masks = withoutThoseOf(earlier, track.masks());
                 if (!masks.isEmpty() && belongs.test(file, masks)) {
                     int id = ids.add(track.id()) ? track.id() : Corrections.free(ids);
                     CheckedTrack here =
@@ -55,10 +57,9 @@ final class SharedCorrections {
     }
 
     /** Where parts overlap, people may have checked one object in each. */
-    private static List<TrackMask> withoutThoseOf(List<CheckedTrack> tracks, List<TrackMask> masks) {
-        List<SampledTrack> near = tracks.stream()
-                .flatMap(one -> SampledTrack.beside(one.track().masks(), masks).stream())
-                .toList();
+    private static List<TrackMask> withoutThoseOf(NearbyTracks<CheckedTrack> tracks, List<TrackMask> masks) {
+        List<SampledTrack> near =
+                tracks.of(masks).stream().map(NearbyTracks.Near::sampled).toList();
         return masks.stream()
                 .filter(mask -> near.stream().noneMatch(one -> one.shows(mask)))
                 .toList();

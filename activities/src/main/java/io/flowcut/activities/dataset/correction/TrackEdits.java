@@ -229,7 +229,7 @@ public final class TrackEdits {
         own.keySet().retainAll(masks.keySet());
         CheckedTrack now = CheckedTrack.of(id, masks, category, own);
         checked.put(id, now);
-        tracks.put(id, Corrections.named(now, List.of()));
+        tracks.put(id, now.named());
     }
 
     private int free() {
