@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
  * @param index its place in its video
  * @param objects each with one mask and the score 1, by their identities
  * @param ignored crowds and objects without a mask, which are no background; null where there are none
+ * @param labels those that became objects
  */
 record AnnotatedFrame(
         int index,
         String file,
         SortedMap<Long, Segment.SegmentObject> objects,
-        @Nullable Rle ignored) {
+        @Nullable Rle ignored,
+        List<Label> labels) {
     /** By how much rounding may change the aspect ratio of a resized copy. */
     private static final double ASPECT_ERROR = 0.02;
 
@@ -39,10 +41,13 @@ record AnnotatedFrame(
         SortedMap<Long, Segment.SegmentObject> objects = new TreeMap<>();
         Set<Rle> seen = new HashSet<>();
         List<Rle> ignored = new ArrayList<>();
+        List<Label> used = new ArrayList<>();
         for (Label label : labels) {
             Label.Image image = label.image();
-            double across = (double) size.width() / image.width();
-            double down = (double) size.height() / image.height();
+            // LabelMe and Pascal VOC may leave the size out.
+            boolean sized = image.width() > 0 && image.height() > 0;
+            double across = sized ? (double) size.width() / image.width() : 1;
+            double down = sized ? (double) size.height() / image.height() : 1;
             if (!image.normalised() && Math.abs(across / down - 1) > ASPECT_ERROR) {
                 throw FlowCutException.badInput(
                         file.toString(),
@@ -53,12 +58,17 @@ record AnnotatedFrame(
                 ignored.add(mask);
             } else if (mask.area() > 0 && seen.add(mask)) {
                 Long identity = label.identity();
-                objects.put(
+                // Two labels with one identity are parts of one object.
+                objects.merge(
                         tracked && identity != null ? identity : -1L - objects.size(),
-                        new Segment.SegmentObject(1, List.of(mask), label.category()));
+                        new Segment.SegmentObject(1, List.of(mask), label.category()),
+                        (one, other) -> new Segment.SegmentObject(
+                                1, List.of(Rle.merge(List.of(one.masks().get(0), mask), false)), one.category()));
+                used.add(label);
             }
         }
-        return new AnnotatedFrame(index, file.name(), objects, ignored.isEmpty() ? null : Rle.merge(ignored, false));
+        return new AnnotatedFrame(
+                index, file.name(), objects, ignored.isEmpty() ? null : Rle.merge(ignored, false), used);
     }
 
     /** Whether both frames show the same objects, so that their segment lacks none. */

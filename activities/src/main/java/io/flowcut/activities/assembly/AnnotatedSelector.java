@@ -1,18 +1,23 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
+import io.flowcut.activities.assembly.LabelsByImage.Source;
 import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.labels.Label;
-import io.flowcut.activities.dataset.labels.LabelReader;
-import io.flowcut.activities.dataset.labels.VisLabels;
-import io.flowcut.activities.dataset.labels.YoloLabels;
+import io.flowcut.activities.dataset.labels.LabelFile;
+import io.flowcut.activities.dataset.labels.LabelFolder;
+import io.flowcut.activities.dataset.labels.LabelFormat;
+import io.flowcut.activities.dataset.labels.LabelSet;
+import io.flowcut.activities.dataset.labels.ReadOptions;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ComputedList;
+import io.flowcut.activities.storage.FileBatches;
+import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.StillImage;
 import io.flowcut.activities.video.VideoIndex;
@@ -26,10 +31,12 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,16 +46,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the segments of a YOLO, COCO or YouTube-VIS dataset. Its masks have the score 1, like corrected tracks, and pass no filter: an object
+ * Makes the segments of a YOLO, COCO, YouTube-VIS, LabelMe or Pascal VOC dataset. Its masks have the score 1, like corrected tracks, and pass no filter: an object
  * that was left out would be learned as background. An image is a video of one frame. Good for one dataset.
  */
 final class AnnotatedSelector {
     static final String LABELLED_BY = "annotated dataset";
 
+    private static final Set<LabelFormat> FORMATS =
+            EnumSet.of(LabelFormat.YOLO, LabelFormat.COCO, LabelFormat.YTVIS, LabelFormat.LABELME, LabelFormat.VOC);
+    private static final StepKey MEASURE = StepKey.of("image facts", 1);
     private static final int NAMED = 3;
 
     private final Storage storage;
@@ -72,58 +82,82 @@ final class AnnotatedSelector {
 
     /** @throws FlowCutException of type BadInput when it is malformed or of another format, or has no masks or no images */
     SegmentSelection process() {
-        try (WorkFolder copies = new WorkFolder();
-                SelectionWriter writer = new SelectionWriter(storage.artifacts())) {
-            DatasetFiles files = new DatasetFiles(storage.files(), place, copies.path());
-            try {
-                select(files, writer);
-            } catch (FlowCutException e) {
-                throw files.ofOriginals(e);
+        ReadOptions options =
+                ReadOptions.parse("assembly.format", request.config().format(), List.of(), "--set assembly.format=");
+        return LabelSet.with(storage, place, options, folder -> false, progress, set -> {
+            try (SelectionWriter writer = new SelectionWriter(storage.artifacts());
+                    LabelsByImage labels = new LabelsByImage(storage.artifacts().spills())) {
+                select(set, labels, writer);
+                ClassNames.check(
+                        classes.stream()
+                                .filter(name -> !name.equals(ClassNames.NONE))
+                                .toList(),
+                        place.toString());
+                return writer.commit(
+                        request.labels(), new Dropped(0, 0, 0, 0, empty, 0, 0), warnings(), List.copyOf(classes));
             }
-            ClassNames.check(
-                    classes.stream()
-                            .filter(name -> !name.equals(ClassNames.NONE))
-                            .toList(),
-                    place.toString());
-            return writer.commit(
-                    request.labels(), new Dropped(0, 0, 0, 0, empty, 0, 0), warnings(), List.copyOf(classes));
-        }
+        });
     }
 
-    private void select(DatasetFiles files, SelectionWriter writer) {
-        boolean masks = false;
-        for (LabelReader reader : files.readers()) {
-            if (reader.json().isEmpty() && !(reader instanceof YoloLabels)) {
-                throw needsPrompts("holds " + reader.format() + ", not a YOLO, COCO or YouTube-VIS dataset");
-            }
-            try (LabelsByImage labels = new LabelsByImage()) {
-                reader.read(label -> {
-                    labels.add(label);
-                    progress.finished(++read);
-                });
-                if (!labels.hasMasks()) {
-                    continue;
-                }
-                masks = true;
-                reader.classes().stream().filter(name -> !name.isBlank()).forEach(classes::add);
-                classes.addAll(labels.classes());
-                for (Map<Label.Image, Location> video : videos(files, reader, labels)) {
-                    String split = files.split(video.values().iterator().next());
-                    if (video.size() == 1) {
-                        video.forEach((image, file) -> addImage(file, labels.of(image), split, writer));
-                    } else {
-                        addVideo(video, labels, split, writer);
-                    }
-                }
-            }
+    private void select(LabelSet set, LabelsByImage labels, SelectionWriter writer) {
+        if (!FORMATS.contains(set.format())) {
+            throw needsPrompts(
+                    "holds " + set.format().title() + ", not a YOLO, COCO, YouTube-VIS, LabelMe or Pascal VOC dataset");
         }
-        if (!masks) {
+        if (set.folder().isZipped()) {
+            throw FlowCutException.badInput(
+                    place.toString(), "is a zip, in which training cannot read images; unpack it");
+        }
+        set.read(labels::add);
+        if (!labels.hasMasks()) {
             throw needsPrompts("has no masks to train on, only boxes or upright rectangles");
         }
+        classes.addAll(set.classes());
+        classes.addAll(labels.classes());
+        Map<FileSystem.Entry, Source> stills = new LinkedHashMap<>();
+        for (Map<Source, LabelFile> video : videos(set, labels)) {
+            if (video.size() == 1) {
+                video.forEach((image, file) -> stills.put(LabelFolder.entry(file), image));
+            } else {
+                addVideo(set, video, labels, writer);
+            }
+        }
+        empty += stills.values().stream()
+                .filter(image -> !labels.hasLabels(image))
+                .count();
+        stills.values().removeIf(image -> !labels.hasLabels(image));
+        FileBatches.read(
+                storage.artifacts(),
+                MEASURE,
+                List.copyOf(stills.keySet()),
+                this::measure,
+                (file, facts) -> addImage(
+                        set,
+                        file.location(),
+                        ImageFacts.of(facts),
+                        labels.of(Objects.requireNonNull(stills.get(file))),
+                        writer));
         if (segments == 0 && !missing.isEmpty()) {
             throw FlowCutException.badInput(
                     place.toString(),
                     "its images were not found in it or beside it: " + FolderListing.some(missing, NAMED));
+        }
+    }
+
+    private record ImageFacts(FrameSize size, String digest) {
+        static ImageFacts of(byte[] text) {
+            String[] parts = new String(text, StandardCharsets.US_ASCII).split(" ");
+            return new ImageFacts(new FrameSize(Integer.parseInt(parts[0]), Integer.parseInt(parts[1])), parts[2]);
+        }
+
+        byte[] bytes() {
+            return (size.width() + " " + size.height() + " " + digest).getBytes(StandardCharsets.US_ASCII);
+        }
+    }
+
+    private byte[] measure(FileSystem.Entry file) {
+        try (StillImage image = new StillImage(storage, file.location())) {
+            return new ImageFacts(image.size(), image.digest()).bytes();
         }
     }
 
@@ -134,62 +168,70 @@ final class AnnotatedSelector {
     }
 
     /** The frames of each video with their files. In YouTube-VIS a video is a folder. */
-    private Collection<Map<Label.Image, Location>> videos(
-            DatasetFiles files, LabelReader reader, LabelsByImage labels) {
-        Map<Location, Map<Label.Image, Location>> videos = new LinkedHashMap<>();
-        for (Label.Image image : labels.images()) {
-            files.image(reader, image)
+    private Collection<Map<Source, LabelFile>> videos(LabelSet set, LabelsByImage labels) {
+        Map<Location, Map<Source, LabelFile>> videos = new LinkedHashMap<>();
+        for (Source source : labels.images()) {
+            boolean frame =
+                    set.format() == LabelFormat.YTVIS && source.image().name().contains("/");
+            set.image(source.file(), source.image())
                     .ifPresentOrElse(
                             file -> videos.computeIfAbsent(
-                                            reader instanceof VisLabels
-                                                            && image.name().contains("/")
-                                                    ? file.parent()
-                                                    : file,
+                                            frame ? file.location().parent() : file.location(),
                                             any -> new LinkedHashMap<>())
-                                    .put(image, file),
-                            () -> missing.add(FlowCutException.oneLine(image.name())));
+                                    .put(source, file),
+                            () -> miss(set, source, labels));
             progress.finished(++read);
         }
         return videos.values();
     }
 
-    private void addImage(Location file, List<Label> labels, @Nullable String split, SelectionWriter writer) {
+    private void miss(LabelSet set, Source source, LabelsByImage labels) {
+        missing.add(FlowCutException.oneLine(source.image().name()));
+        set.counter().leaveOut("objects whose images are missing", objects(labels.of(source)));
+    }
+
+    private static long objects(List<Label> labels) {
+        return labels.stream().filter(label -> label.shape().showsObject()).count();
+    }
+
+    /** Counts each object of a frame that is used. */
+    private void count(LabelSet set, AnnotatedFrame frame, List<Label> labels) {
+        long masks = labels.stream().filter(label -> label.shape().givesMask()).count();
+        withoutMask += objects(labels) - masks;
+        set.counter().leaveOut("objects without a mask", objects(labels) - masks);
+        set.counter().leaveOut("empty or repeated masks", masks - frame.labels().size());
+        frame.labels().forEach(set.counter()::add);
+        set.counter().addFrames(frame.labels().isEmpty() ? 0 : 1);
+    }
+
+    private void addImage(LabelSet set, Location file, ImageFacts image, List<Label> labels, SelectionWriter writer) {
         progress.finished(++read);
-        if (labels.isEmpty()) {
+        FrameSize size = image.size();
+        AnnotatedFrame frame = AnnotatedFrame.of(0, file, size, labels, false);
+        count(set, frame, labels);
+        if (frame.objects().isEmpty()) {
             empty++;
             return;
         }
-        try (StillImage image = new StillImage(storage, file)) {
-            FrameSize size = image.size();
-            AnnotatedFrame frame = AnnotatedFrame.of(0, file, size, labels, false);
-            withoutMask += labels.stream()
-                    .filter(label ->
-                            label.shape().showsObject() && !label.shape().givesMask())
-                    .count();
-            if (frame.objects().isEmpty()) {
-                empty++;
-                return;
-            }
-            add(frame.with(frame), writer);
-            writer.endVideo((offset, count) -> new IndexedVideo(
-                    VideoIds.safe(Location.stem(file.name())),
-                    file.uri(),
-                    image.digest(),
-                    1,
-                    size.width(),
-                    size.height(),
-                    LABELLED_BY,
-                    offset,
-                    count,
-                    frame.ignored(),
-                    split));
-        }
+        add(frame.with(frame), writer);
+        writer.endVideo((offset, count) -> new IndexedVideo(
+                VideoIds.safe(Location.stem(file.name())),
+                file.uri(),
+                image.digest(),
+                1,
+                size.width(),
+                size.height(),
+                LABELLED_BY,
+                offset,
+                count,
+                frame.ignored(),
+                DatasetFiles.split(set.folder().root(), file)));
     }
 
     /** Frames with the same objects are paired as FlowCut's are. A frame without such a partner is a still image. */
-    private void addVideo(
-            Map<Label.Image, Location> files, LabelsByImage labels, @Nullable String split, SelectionWriter writer) {
-        Location folder = files.values().iterator().next().parent();
+    private void addVideo(LabelSet set, Map<Source, LabelFile> files, LabelsByImage labels, SelectionWriter writer) {
+        Location first = files.values().iterator().next().location();
+        Location folder = first.parent();
         VideoInfo video = new VideoProber(storage)
                 .probe(
                         new VideoSource(VideoIds.safe(folder.name()), folder.uri(), Optional.empty()),
@@ -197,12 +239,17 @@ final class AnnotatedSelector {
         FrameSize size = new FrameSize(video.width(), video.height());
         Deque<AnnotatedFrame> window = new ArrayDeque<>();
         Map<Integer, AnnotatedFrame> unpaired = new TreeMap<>();
-        inOrder(video, files).forEach((index, image) -> {
-            AnnotatedFrame frame =
-                    AnnotatedFrame.of(index, Objects.requireNonNull(files.get(image)), size, labels.of(image), true);
+        inOrder(video, files, image -> miss(set, image, labels)).forEach((index, image) -> {
+            List<Label> given = labels.of(image);
+            AnnotatedFrame frame = AnnotatedFrame.of(
+                    index, Objects.requireNonNull(files.get(image)).location(), size, given, true);
+            if (frame.ignored() == null) {
+                count(set, frame, given);
+            }
             if (frame.ignored() != null) {
                 // Training hides the same pixels in all frames of a video.
                 incomplete++;
+                set.counter().leaveOut("objects in video frames with a crowd", objects(given));
             } else if (frame.objects().isEmpty()) {
                 empty++;
             } else {
@@ -231,18 +278,18 @@ final class AnnotatedSelector {
                 offset,
                 count,
                 null,
-                split));
+                DatasetFiles.split(set.folder().root(), first)));
     }
 
     /** The annotated frames by their places among all frames of their folder. */
-    private SortedMap<Integer, Label.Image> inOrder(VideoInfo video, Map<Label.Image, Location> files) {
-        SortedMap<Integer, Label.Image> ordered = new TreeMap<>();
+    private SortedMap<Integer, Source> inOrder(VideoInfo video, Map<Source, LabelFile> files, Consumer<Source> absent) {
+        SortedMap<Integer, Source> ordered = new TreeMap<>();
         try (FrameSource frames = VideoIndex.open(video, storage)) {
             ToIntFunction<String> places = FrameNames.index(new ComputedList<>(video.frames(), frames::name));
             files.forEach((image, file) -> {
-                int index = places.applyAsInt(Location.stem(file.name()));
+                int index = places.applyAsInt(Location.stem(file.location().name()));
                 if (index < 0) {
-                    missing.add(FlowCutException.oneLine(image.name()));
+                    absent.accept(image);
                 } else {
                     ordered.put(index, image);
                 }

@@ -1,14 +1,15 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.dataset.labels.Label;
+import io.flowcut.activities.dataset.labels.LabelFile;
 import io.flowcut.activities.dataset.labels.Shape;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.SpillFile;
-import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.config.ClassNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,13 +20,21 @@ import java.util.TreeSet;
 
 /** The labels of a reader, which come in any order, by their images. They lie in a temporary file, and only their places are in memory. */
 final class LabelsByImage implements AutoCloseable {
-    private final SpillFile file = new SpillFile(WorkFolder.parent());
-    private final Map<Label.Image, List<Long>> places = new LinkedHashMap<>();
+    private final SpillFile file;
+    private final Map<Source, List<Long>> places = new LinkedHashMap<>();
     private final Set<String> classes = new TreeSet<>(new NaturalOrder());
     private boolean masks;
 
-    void add(Label label) {
-        List<Long> ofImage = places.computeIfAbsent(label.image(), image -> new ArrayList<>());
+    /** An image with the file that labels it. Two files may give different images one name. */
+    record Source(LabelFile file, Label.Image image) {}
+
+    /** @param spills the folder of the temporary file */
+    LabelsByImage(Path spills) {
+        file = new SpillFile(spills);
+    }
+
+    void add(LabelFile from, Label label) {
+        List<Long> ofImage = places.computeIfAbsent(new Source(from, label.image()), image -> new ArrayList<>());
         if (label.shape().kind() != Shape.Kind.NONE) {
             ofImage.add(file.append(Json.bytes(label)));
         }
@@ -45,11 +54,15 @@ final class LabelsByImage implements AutoCloseable {
     }
 
     /** In the order of the labels. */
-    Set<Label.Image> images() {
+    Set<Source> images() {
         return places.keySet();
     }
 
-    List<Label> of(Label.Image image) {
+    boolean hasLabels(Source image) {
+        return !places.getOrDefault(image, List.of()).isEmpty();
+    }
+
+    List<Label> of(Source image) {
         return places.getOrDefault(image, List.of()).stream().map(this::read).toList();
     }
 

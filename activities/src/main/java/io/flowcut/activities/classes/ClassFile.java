@@ -14,10 +14,12 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +27,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
@@ -76,6 +80,9 @@ public final class ClassFile {
     private final String file;
     private final String ending;
 
+    /** All names by their numbers, where the file gives some or reserves some. */
+    private final SortedMap<Integer, String> byNumber = new TreeMap<>();
+
     private ClassFile(String file) {
         this.file = file;
         ending = file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
@@ -93,6 +100,28 @@ public final class ClassFile {
     /** The names that the numbers in a dataset's labels stand for; "object" may be among them. */
     public static List<String> names(FileSystem files, String file) {
         return unchecked(files, file).stream().map(Definition::name).toList();
+    }
+
+    /** The same by the numbers that the file gives them, or else by their places from 0. */
+    public static SortedMap<Integer, String> byNumber(String file, byte[] content) {
+        ClassFile parser = new ClassFile(file);
+        try {
+            List<String> names = parser.parse(new ByteArrayInputStream(content)).stream()
+                    .map(Definition::name)
+                    .toList();
+            parser.byNumber.values().retainAll(names);
+            if (parser.byNumber.size() != names.size()) {
+                parser.number(names);
+            }
+            return parser.byNumber;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void number(List<String> names) {
+        byNumber.clear();
+        names.forEach(name -> byNumber.put(byNumber.size(), name));
     }
 
     private static List<Definition> unchecked(FileSystem files, String file) {
@@ -350,6 +379,7 @@ public final class ClassFile {
         if (!entries.stream().map(number).allMatch(one -> one.matches(NUMBER))) {
             return entries.stream().map(name).toList();
         }
+        entries.forEach(entry -> byNumber.put(Integer.parseInt(number.apply(entry)), name.apply(entry)));
         int[] numbers = entries.stream()
                 .map(number)
                 .mapToInt(Integer::parseInt)
@@ -367,7 +397,10 @@ public final class ClassFile {
     }
 
     /** Without the entries that LabelMe and others reserve for what is no object. */
-    private static List<Definition> plain(List<String> names) {
+    private List<Definition> plain(List<String> names) {
+        if (byNumber.isEmpty()) {
+            number(names);
+        }
         return definitions(names.stream()
                 .filter(name -> !name.matches("_+(background|ignore)_+"))
                 .toList());

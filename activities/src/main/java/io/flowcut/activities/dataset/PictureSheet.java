@@ -8,46 +8,57 @@ import java.awt.image.BufferedImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Pictures with captions in a grid, four in a row, as one PNG picture. Each is reduced when it is added. */
+/** Pictures with captions in a grid, as one PNG picture. Each is reduced when it is added. */
 public final class PictureSheet {
-    private static final int COLUMNS = 4;
-    private static final int CELL_WIDTH = 320;
-    private static final int CELL_HEIGHT = 180;
     private static final int CAPTION = 22;
     private static final int LETTERS = 9;
     private static final int GAP = 8;
     private static final Color BACKGROUND = new Color(0xf4f4f2);
     private static final int LONGEST_CAPTION = 38;
 
+    private final int mostColumns;
+    private final int cellWidth;
+    private final int cellHeight;
     private final List<BufferedImage> cells = new ArrayList<>();
+
+    /** Four small images in a row. */
+    public PictureSheet() {
+        this(4, 320, 180);
+    }
+
+    public PictureSheet(int columns, int cellWidth, int cellHeight) {
+        mostColumns = columns;
+        this.cellWidth = cellWidth;
+        this.cellHeight = cellHeight;
+    }
 
     /** Adds a picture of any size, which keeps its aspect; of a long caption the end is shown. */
     public void add(BufferedImage picture, String caption) {
-        BufferedImage cell = new BufferedImage(CELL_WIDTH, CELL_HEIGHT + CAPTION, BufferedImage.TYPE_INT_RGB);
+        BufferedImage cell = new BufferedImage(cellWidth, cellHeight + CAPTION, BufferedImage.TYPE_INT_RGB);
         Graphics2D graphics = begin(cell);
-        double scale = Math.min((double) CELL_WIDTH / picture.getWidth(), (double) CELL_HEIGHT / picture.getHeight());
+        double scale = Math.min((double) cellWidth / picture.getWidth(), (double) cellHeight / picture.getHeight());
         int width = Math.max(1, (int) (scale * picture.getWidth()));
         int height = Math.max(1, (int) (scale * picture.getHeight()));
-        graphics.drawImage(picture, (CELL_WIDTH - width) / 2, (CELL_HEIGHT - height) / 2, width, height, null);
+        graphics.drawImage(picture, (cellWidth - width) / 2, (cellHeight - height) / 2, width, height, null);
         String shown = caption.length() <= LONGEST_CAPTION
                 ? caption
                 : "..." + caption.substring(caption.length() - LONGEST_CAPTION);
-        new Lettering(LETTERS).draw(graphics, shown, 0, CELL_HEIGHT + CAPTION - 7, 0x404040, 1);
+        new Lettering(LETTERS).draw(graphics, shown, 0, cellHeight + CAPTION - 7, 0x404040, 1);
         graphics.dispose();
         cells.add(cell);
     }
 
     public byte[] png() {
-        int columns = Math.max(1, Math.min(COLUMNS, cells.size()));
+        int columns = Math.max(1, Math.min(mostColumns, cells.size()));
         int rows = Math.max(1, (cells.size() + columns - 1) / columns);
         BufferedImage sheet = new BufferedImage(
-                columns * (CELL_WIDTH + GAP) + GAP,
-                rows * (CELL_HEIGHT + CAPTION + GAP) + GAP,
+                columns * (cellWidth + GAP) + GAP,
+                rows * (cellHeight + CAPTION + GAP) + GAP,
                 BufferedImage.TYPE_INT_RGB);
         Graphics2D graphics = begin(sheet);
         for (int i = 0; i < cells.size(); i++) {
-            int left = GAP + i % columns * (CELL_WIDTH + GAP);
-            int top = GAP + i / columns * (CELL_HEIGHT + CAPTION + GAP);
+            int left = GAP + i % columns * (cellWidth + GAP);
+            int top = GAP + i / columns * (cellHeight + CAPTION + GAP);
             graphics.drawImage(cells.get(i), left, top, null);
         }
         graphics.dispose();

@@ -58,7 +58,8 @@ final class FrameNumbers {
         return -1;
     }
 
-    private static int number(Label.Image image) {
+    /** The number in its name or its row; negative where it has none. */
+    static int number(Label.Image image) {
         Matcher number = NUMBER.matcher(image.name());
         return image.frame() >= 0 ? image.frame() : number.matches() ? Integer.parseInt(number.group(1)) : -1;
     }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.prompts;
 
 import io.flowcut.activities.dataset.labels.Label;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.SpelledPath;
@@ -20,9 +21,16 @@ final class LabelNames {
     /** What Roboflow appends to the name of an image: its ending, and a hash. */
     private static final Pattern ROBOFLOW = Pattern.compile("(?i)([_-](jpe?g|png|bmp|webp))?\\.rf\\.[0-9a-z]{8,}$");
 
-    private static final Pattern ENDINGS = Pattern.compile("(?i)(\\.(jpe?g|png|bmp|webp|tiff?|txt|csv|tsv|xml|zip))+$");
-    private static final Pattern VIDEO_ENDING =
-            Pattern.compile("(?i)[._](mp4|m4v|mov|avi|mkv|webm|mts|m2ts|mpe?g|wmv)$");
+    private static final Pattern ENDINGS =
+            Pattern.compile("(?i)(\\.(jpe?g|png|bmp|webp|tiff?|txt|csv|tsv|xml|json|zip))+$");
+    private static final String VIDEO = "[._](mp4|m4v|mov|avi|mkv|webm|mts|m2ts|mpe?g|wmv)";
+    private static final Pattern VIDEO_ENDING = Pattern.compile("(?i)" + VIDEO + "$");
+    private static final Pattern ROBOFLOW_SAMPLE = Pattern.compile("(?i)" + VIDEO + "-\\d+[_-][a-z]+\\.rf\\.[^/]*$");
+
+    /** What Label Studio puts before the name of an uploaded file: eight hexadecimal digits, which are no date. */
+    private static final Pattern UPLOAD =
+            Pattern.compile("(?<=^|/)(?!(19|20)\\d\\d[01]\\d[0-3]\\d)[0-9a-f]{8}(-|__)(?=[^/]+$)");
+
     private static final Pattern FRAME = Pattern.compile("(?i)((^|[-_. ]+)(frame|image|img|f))?[-_. ]*\\d+$");
 
     /** Stands for a name that several videos have. */
@@ -30,13 +38,15 @@ final class LabelNames {
 
     private final FileSystem files;
     private final List<VideoSource> videos;
+    private final StepProgress progress;
 
     /** Places in the list of videos. One file is there several times if several of its ranges are labelled. */
     private final Map<String, List<Integer>> byName = new HashMap<>();
 
     private @Nullable Map<String, List<Integer>> byFrame;
 
-    LabelNames(FileSystem files, List<VideoSource> videos) {
+    LabelNames(FileSystem files, List<VideoSource> videos, StepProgress progress) {
+        this.progress = progress.tally("folders of frames listed");
         this.files = files;
         this.videos = videos;
         for (int i = 0; i < videos.size(); i++) {
@@ -71,6 +81,16 @@ final class LabelNames {
         return ROBOFLOW.matcher(stem).replaceFirst("");
     }
 
+    /** Whether Roboflow has taken this image from a video. */
+    static boolean isRoboflowSample(String name) {
+        return ROBOFLOW_SAMPLE.matcher(name).find();
+    }
+
+    private static Label.Image asUploaded(Label.Image image) {
+        return new Label.Image(
+                UPLOAD.matcher(image.name()).replaceFirst(""), image.frame(), image.width(), image.height());
+    }
+
     static boolean isSeparator(char character) {
         return "-_. ".indexOf(character) >= 0;
     }
@@ -89,7 +109,7 @@ final class LabelNames {
         if (image.frame() >= 0) {
             return image.name();
         }
-        String prefix = FRAME.matcher(plain(image.name())).replaceFirst("");
+        String prefix = FRAME.matcher(plain(asUploaded(image).name())).replaceFirst("");
         return prefix.isEmpty()
                 ? image.name().replaceFirst("/?(train|val|valid|test)?(/labels|/images)?/?[^/]*$", "")
                 : prefix;
@@ -97,6 +117,11 @@ final class LabelNames {
 
     /** The places of its video; none if no video fits, or several. */
     List<Integer> of(Label.Image image) {
+        List<Integer> found = named(image);
+        return found.isEmpty() ? named(asUploaded(image)) : found;
+    }
+
+    private List<Integer> named(Label.Image image) {
         List<String> names = new ArrayList<>(List.of(image.name().split("/", -1)));
         String last = plain(image.name());
         if (image.frame() < 0) {
@@ -119,6 +144,7 @@ final class LabelNames {
             Map<String, List<Integer>> found = new HashMap<>();
             for (int i = 0; i < videos.size(); i++) {
                 int video = i;
+                progress.finished(0);
                 Location folder = Location.of(videos.get(i).uri());
                 if (files.stat(folder).filter(FileSystem.Entry::folder).isPresent()) {
                     files.list(folder, frame -> {

@@ -4,6 +4,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -25,6 +26,12 @@ public interface FileSystem {
      * @param stamp tells it from another one that takes its place; empty where nothing does
      */
     record Entry(Location location, boolean folder, long size, Instant modified, String stamp) {}
+
+    /** Whether a call failed because the user may not read that place. */
+    static boolean isDenied(FlowCutException failure) {
+        return failure.getCause() instanceof AccessDeniedException
+                || String.valueOf(failure.getMessage()).matches("(?s).*: (access denied|S3 answers 403)");
+    }
 
     /** Looks at a file or folder; empty when there is none. */
     Optional<Entry> stat(Location place);

@@ -7,6 +7,8 @@ public final class OutputNames {
     public static final String SUMMARY = "run.json";
     public static final String REPORT = "report.html";
     public static final String PREVIEW = "labels.png";
+    /** In the folder of a preview: the given labels on their frames. */
+    public static final String PROMPTS_SHEET = "prompts.png";
     /** A folder of masks for each video. */
     public static final String MASKS = "masks";
     /** What people corrected, a file for each video. */
@@ -32,6 +34,8 @@ public final class OutputNames {
     public static final String RUN = OWN + "/run.json";
     /** The id of every video that was ever labelled into the folder. */
     public static final String VIDEO_IDS = OWN + "/videos.jsonl";
+    /** What was read of the prompts of the last job, for its run.json. */
+    public static final String PROMPTS = OWN + "/prompts.json";
     /** There while the labels lack corrections of an import or a review: what is needed to finish them after a failure. */
     public static final String IMPORT = OWN + "/import.json";
     /** What was exported to the folder, a name a line. */

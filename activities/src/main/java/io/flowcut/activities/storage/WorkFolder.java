@@ -10,10 +10,16 @@ public final class WorkFolder implements AutoCloseable {
     private final Path path;
 
     public WorkFolder() {
+        this(parent());
+    }
+
+    /** One in a folder with more room than the system's may have. */
+    public WorkFolder(Path parent) {
         try {
-            path = Files.createTempDirectory("flowcut-");
+            path = Files.createTempDirectory(
+                    Files.isDirectory(parent) ? parent : Files.createDirectories(parent), "flowcut-");
         } catch (IOException e) {
-            throw FlowCutException.storage(parent().toString(), "no folder can be made there: " + e.getMessage(), e);
+            throw FlowCutException.storage(parent.toString(), "no folder can be made there: " + e.getMessage(), e);
         }
     }
 

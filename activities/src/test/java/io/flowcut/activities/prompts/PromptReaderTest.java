@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.mask.LabelMap;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.S3Server;
@@ -33,6 +32,8 @@ class PromptReaderTest {
     private static final List<String> CLEAN =
             List.of("0: 3 car 10,6 20x12", "10: 3 car 20,6 20x12", "10: 5 pedestrian 60,30 20x30");
 
+    private static final String CLASSES = "pedestrian\nrider\ncar\n";
+
     @TempDir
     Path folder;
 
@@ -49,25 +50,7 @@ class PromptReaderTest {
     }
 
     private List<String> objects(VideoSource video) {
-        try (VideoPrompts prompts = job.open(video)) {
-            return prompts.frames().stream()
-                    .flatMap(frame -> prompts.at(frame).stream().map(one -> {
-                        Box box = one.pixels().box();
-                        return "%d: %d %s %d,%d %dx%d%s"
-                                .formatted(
-                                        frame,
-                                        one.id(),
-                                        one.category(),
-                                        box.left(),
-                                        box.top(),
-                                        box.width(),
-                                        box.height(),
-                                        one.kind() == io.flowcut.activities.dataset.labels.Shape.Kind.BOX
-                                                ? ""
-                                                : " " + one.kind());
-                    }))
-                    .toList();
-        }
+        return job.objects(video);
     }
 
     private List<String> objects(String path, String firstFrame, String size) {
@@ -102,6 +85,7 @@ class PromptReaderTest {
     @MethodSource("savedInOtherWays")
     void motTextGivesTheSameObjectsHoweverItWasSaved(String text) {
         job.file("gate.txt", text);
+        job.file("labels.txt", CLASSES);
 
         assertThat(objects("gate.txt")).isEqualTo(CLEAN);
     }
@@ -120,6 +104,7 @@ class PromptReaderTest {
     @Test
     void boxesOfALargerCopyAreRefusedUntilItsSizeIsGiven() {
         job.file("gate.txt", "1,3,21,13,40,24,1,3,1\n11,3,41,13,40,24,1,3,1\n11,5,121,61,40,60,1,1,1\n");
+        job.file("labels.txt", CLASSES);
 
         assertThatThrownBy(() -> objects("gate.txt"))
                 .hasMessageContainingAll("gate.txt", "1 of 3 objects lie outside", "--prompts-size");
@@ -189,7 +174,7 @@ class PromptReaderTest {
     void cocoGivesBoxesPolygonsRunLengthsAndPoints() {
         job.file("coco.json", "\ufeff" + coco(80, 60, """
                 {"image_id": 1, "category_id": 7, "bbox": [10, 6, 20, 12], "segmentation": [[10, 6, 30, 6, 30, 18, 10, 18]], "track_id": 3},
-                {"image_id": "b", "category_id": 7, "bbox": [0.25, 0.1, 0.25, 0.2], "attributes": {"track_id": 3}},
+                {"image_id": "b", "category_id": 7, "bbox": [20, 6, 20, 12], "attributes": {"track_id": 3}},
                 {"image_id": "b", "category_id": 2, "segmentation": {"size": [60, 80], "counts": [60, 60, 4680]}, "instance_id": 0},
                 {"image_id": "b", "category_id": 2, "keypoints": [40, 30, 2, 0, 0, 0], "track_id": 4},
                 {"image_id": "b", "category_id": 2, "bbox": [0, 0, 50, 50], "iscrowd": 1}"""));
@@ -271,6 +256,7 @@ class PromptReaderTest {
                 .hasMessageContainingAll("door.txt", "fit no video");
 
         job.file("gt/gate.txt", MOT);
+        job.file("gt/labels.txt", CLASSES);
         List<VideoSource> videos = job.read("gt", "auto", "", List.of(), job.video("gate"), job.video("yard"));
         assertThat(objects(videos.get(0))).isEqualTo(CLEAN);
         assertThatThrownBy(() -> objects(videos.get(1)))
@@ -314,7 +300,14 @@ class PromptReaderTest {
                 "b/gate_0.txt",
                 "0 0.25 0.2 0.25 0.2 3\n1 0.1 0.1 0.4 0.1 0.3 0.5\n",
                 "c/coco.json",
-                coco(80, 60, "{\"image_id\": 1, \"category_id\": 7, \"segmentation\": [[10, 6, 30, 6, 20, 18]]}"));
+                coco(80, 60, "{\"image_id\": 1, \"category_id\": 7, \"segmentation\": [[10, 6, 30, 6, 20, 18]]}"),
+                "d/gate_0.txt",
+                "0 0.5 0.5 0.2 0.2 0.45 0.5 2 0.55 0.45 2 0.5 0.55 1 7\n",
+                "e/gate_0.json",
+                "{\"shapes\": [{\"label\": \"a\", \"group_id\": 1, \"points\": [[1, 2], [30, 4]], \"shape_type\": \"circle\"}], \"imageWidth\": 80}",
+                "f/gate_0.xml",
+                "<annotation><size><width>80</width><height>60</height></size><object><name>a</name><bndbox><xmin>1</xmin>"
+                        + "<ymin>2</ymin><xmax>30</xmax><ymax>40</ymax></bndbox></object></annotation>");
         new TreeMap<>(files).forEach((name, clean) -> {
             for (int i = 0; i < 60; i++) {
                 StringBuilder text = new StringBuilder(clean);
@@ -342,7 +335,8 @@ class PromptReaderTest {
             Path file = server.file("mot/gate/gt/gt.txt");
             Files.createDirectories(file.getParent());
             Files.writeString(file, MOT);
-            PromptReader reader = new PromptReader(storage, PipelineConfig.DEFAULT, List.of());
+            Files.writeString(server.file("mot/gate/gt/labels.txt"), CLASSES);
+            PromptReader reader = new PromptReader(storage, PipelineConfig.DEFAULT, List.of(), any -> {});
             Function<String, List<VideoSource>> read =
                     key -> reader.process(List.of(job.video("gate")), Map.of("gate", "s3://" + S3Server.BUCKET + key));
 

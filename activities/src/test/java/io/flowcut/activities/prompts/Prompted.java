@@ -1,6 +1,9 @@
 package io.flowcut.activities.prompts;
 
 import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.dataset.labels.LabelSummary;
+import io.flowcut.activities.dataset.labels.Shape;
+import io.flowcut.activities.mask.Box;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.storage.StorageOptions;
@@ -25,6 +28,9 @@ final class Prompted implements AutoCloseable {
 
     final Storage storage;
     private final Path folder;
+
+    /** Of the labels that were read last. */
+    LabelSummary summary;
 
     Prompted(Path folder) {
         this.folder = folder;
@@ -61,6 +67,23 @@ final class Prompted implements AutoCloseable {
     }
 
     List<VideoSource> read(String path, String firstFrame, String size, List<String> classes, VideoSource... videos) {
+        return read(
+                new PromptsConfig(folder.resolve(path).toString(), firstFrame, size, false, Optional.empty()),
+                classes,
+                videos);
+    }
+
+    /** With the options --prompts-format and --prompts-step. */
+    VideoSource read(String path, String format, double step, List<String> classes, VideoSource video) {
+        return read(
+                        new PromptsConfig(
+                                folder.resolve(path).toString(), "auto", "", false, Optional.empty(), format, step),
+                        classes,
+                        video)
+                .get(0);
+    }
+
+    private List<VideoSource> read(PromptsConfig prompts, List<String> classes, VideoSource... videos) {
         PipelineConfig d = PipelineConfig.DEFAULT;
         PipelineConfig config = new PipelineConfig(
                 d.chunk(),
@@ -76,12 +99,36 @@ final class Prompted implements AutoCloseable {
                 d.classes(),
                 d.instances(),
                 d.detector(),
-                new PromptsConfig(folder.resolve(path).toString(), firstFrame, size, false, Optional.empty()));
-        return new PromptReader(
-                        storage,
-                        config,
-                        classes.stream().map(ClassDefinitions.Definition::of).toList())
-                .process(List.of(videos), Map.of());
+                prompts);
+        PromptReader reader = new PromptReader(
+                storage,
+                config,
+                classes.stream().map(ClassDefinitions.Definition::of).toList(),
+                any -> {});
+        List<VideoSource> prompted = reader.process(List.of(videos), Map.of());
+        summary = reader.summaries().get(0);
+        return prompted;
+    }
+
+    /** Each object as its frame, its identity, its class and its box, and its kind unless that is a box. */
+    List<String> objects(VideoSource video) {
+        try (VideoPrompts prompts = open(video)) {
+            return prompts.frames().stream()
+                    .flatMap(frame -> prompts.at(frame).stream().map(one -> {
+                        Box box = one.pixels().box();
+                        return "%d: %d %s %d,%d %dx%d%s"
+                                .formatted(
+                                        frame,
+                                        one.id(),
+                                        one.category(),
+                                        box.left(),
+                                        box.top(),
+                                        box.width(),
+                                        box.height(),
+                                        one.kind() == Shape.Kind.BOX ? "" : " " + one.kind());
+                    }))
+                    .toList();
+        }
     }
 
     VideoInfo probe(VideoSource video) {

@@ -52,7 +52,8 @@ class LabelCommand extends BaseCommand {
     @Option(
             names = "--preview",
             description =
-                    "Label three seconds of up to three inputs on this machine, into OUT/preview, and estimate how long the whole job would take.")
+                    "Label three seconds of up to three inputs on this machine, into OUT/preview, and estimate how long the whole job would take."
+                            + " With --prompts, it draws them on their frames in prompts.png.")
     private boolean preview;
 
     @Mixin

@@ -88,7 +88,9 @@ final class SubmitCommand extends BaseCommand {
         try (Observability traces = Observability.start(MetricsConfig.DEFAULT, environment());
                 RemoteService service = temporal.connect(environment(), traces);
                 Storage storage = new Storage(loaded.storage().shared())) {
-            print(job.submit(service.client(), storage, loaded.pipeline(), output, order, again, replace), output);
+            print(
+                    job.submit(service.client(), storage, loaded.pipeline(), output, order, again, replace, this::note),
+                    output);
         }
         if (ClassOptions.suggestCompleteLabels(loaded.pipeline())) {
             note(ClassOptions.NOT_EVERY_INSTANCE);

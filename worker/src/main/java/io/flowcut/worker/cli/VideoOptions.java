@@ -63,7 +63,7 @@ public final class VideoOptions {
             paramLabel = "PATH",
             description =
                     "Make mask tracks of the boxes, polygons, masks or points that you have, in all frames or in some:"
-                            + " MOTChallenge text, a YOLO folder, COCO or YouTube-VIS JSON, CVAT XML or PNG masks. It needs: flowcut models add facebook/sam2.1-hiera-tiny.")
+                            + " MOTChallenge text, a YOLO folder, COCO or YouTube-VIS JSON, CVAT XML, LabelMe, Pascal VOC or PNG masks, also as a zip. It needs: flowcut models add facebook/sam2.1-hiera-tiny.")
     private Optional<String> prompts = Optional.empty();
 
     @Option(
@@ -77,6 +77,20 @@ public final class VideoOptions {
             paramLabel = "WxH",
             description = "The size of the resized copy that the prompts were drawn on.")
     private Optional<String> promptsSize = Optional.empty();
+
+    @Option(
+            names = "--prompts-format",
+            paramLabel = "WORDS",
+            description =
+                    "How the prompts are read, where their files leave it open. A message names the word, such as pose or classes-from-0.")
+    private Optional<String> promptsFormat = Optional.empty();
+
+    @Option(
+            names = "--prompts-step",
+            paramLabel = "FRAMES",
+            description =
+                    "The prompts are numbered samples of the video, one every so many frames, such as 30 or 29.97.")
+    private Optional<String> promptsStep = Optional.empty();
 
     @Option(
             names = "--add-missing",
@@ -94,6 +108,8 @@ public final class VideoOptions {
         prompts.ifPresent(path -> settings.add("prompts.path=" + ClassOptions.notBlank(path, "--prompts")));
         firstFrame.ifPresent(number -> settings.add("prompts.firstFrame=" + number));
         promptsSize.ifPresent(size -> settings.add("prompts.size=" + size));
+        promptsFormat.ifPresent(words -> settings.add("prompts.format=" + words));
+        promptsStep.ifPresent(step -> settings.add("prompts.step=" + step));
         if (addMissing) {
             settings.add("prompts.addMissing=true");
         }

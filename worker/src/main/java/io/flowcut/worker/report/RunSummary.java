@@ -3,6 +3,7 @@ package io.flowcut.worker.report;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.flowcut.activities.dataset.Estimate;
+import io.flowcut.activities.dataset.labels.LabelSummary;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param seconds wall-clock time of this run
  * @param framesPerSecond labelled frames over {@code seconds}; frames of reused steps count too
  * @param classes what named the tracks, and how many each class has; null where they were not named
+ * @param prompts what was read of each file or folder of given labels
  * @param estimate from the verdicts on a random sample in a review; null without any
  * @param steps what each step did over all videos, in the order of the pipeline, and last {@code other}, the rest of {@code seconds}
  * @param gpu what it took of the workers that poll the GPU queue
@@ -50,6 +52,10 @@ public record RunSummary(
         double framesPerSecond,
         Counts counts,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ClassCounts classes,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        List<LabelSummary> prompts,
+
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Estimate estimate,
         Digests digests,
         List<Model> models,
@@ -98,6 +104,7 @@ public record RunSummary(
                 framesPerSecond,
                 counts,
                 classes,
+                prompts,
                 estimate,
                 digests,
                 models,

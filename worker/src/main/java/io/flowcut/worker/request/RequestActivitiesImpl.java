@@ -79,7 +79,7 @@ final class RequestActivitiesImpl implements RequestActivities {
                 withModel(asked, config),
                 run,
                 knowsAttributes(Activity.getExecutionContext()),
-                progress::finished);
+                progress);
     }
 
     /** The same settings with a copy of its version in place of a model of MLflow's registry, and with motion where the detector lacks a class. */

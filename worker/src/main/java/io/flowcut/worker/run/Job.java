@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,7 @@ public final class Job {
      * @param folder the output folder
      * @param staging for outputs that are published when all of them are finished
      * @param started when the job began
+     * @param notes takes facts that the user should know once
      */
     public record Opened(
             FlowCutConfig config,
@@ -87,7 +89,19 @@ public final class Job {
             Storage storage,
             RunFolder folder,
             RunFolder.Staging staging,
-            Instant started) {
+            Instant started,
+            Consumer<String> notes) {
+
+        /** Of a job that has nothing more to tell its user. */
+        public Opened(
+                FlowCutConfig config,
+                TemporalService service,
+                Storage storage,
+                RunFolder folder,
+                RunFolder.Staging staging,
+                Instant started) {
+            this(config, service, storage, folder, staging, started, log::info);
+        }
 
         /** Whether the service knows our search attributes. */
         boolean searchAttributes() {
@@ -141,7 +155,7 @@ public final class Job {
                     RunFolder.Staging staging = folder.stage(storage, local.progress());
                     Steps steps = pipeline.open(storage, config);
                     FlowCutWorker worker = new FlowCutWorker(service.client(), config.worker(), steps, diskFull::set)) {
-                Opened opened = new Opened(config, service, storage, folder, staging, started);
+                Opened opened = new Opened(config, service, storage, folder, staging, started, listener::note);
                 Submission<R> submission = local.during("preparing", () -> kind.submission(opened, steps));
                 worker.start();
                 submit(service, storage, submission);

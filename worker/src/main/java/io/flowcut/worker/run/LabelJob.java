@@ -5,11 +5,13 @@ import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.dataset.labels.LabelSummary;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.prompts.PromptReader;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactSink;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
@@ -37,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -48,6 +49,8 @@ import java.util.stream.Stream;
  * @param name name of the dataset
  */
 public record LabelJob(List<String> inputs, String name) implements Job.Kind<DatasetResult, LabelJob.Labelled> {
+    /** A list may give each of its videos other prompts. */
+    private static final int NOTED = 10;
 
     public LabelJob {
         inputs = List.copyOf(inputs);
@@ -72,7 +75,8 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
                 config,
                 job.folder().uri(),
                 job.searchAttributes(),
-                job.staging().progress().counting("videos found", 0)::finished,
+                job.staging().progress(),
+                job.notes(),
                 allowed -> {});
         if (job.service().durable()) {
             // The job goes on without this process: it gets a staging folder that stays, named by what is asked.
@@ -96,7 +100,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
      *
      * @param output URI of the folder that the workers write to
      * @param attributes whether the service knows our search attributes
-     * @param progress is told how many videos were found so far
+     * @param notes is told what was read of the prompts
      * @param check throws where the request may not write to the folder
      */
     DatasetRequest request(
@@ -104,29 +108,52 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
             PipelineConfig config,
             String output,
             boolean attributes,
-            IntConsumer progress,
+            StepProgress progress,
+            Consumer<String> notes,
             Consumer<DatasetRequest> check) {
         Location folder = Location.of(RunManifest.published(output));
         KnownVideos known =
                 KnownVideos.read(storage.files(), folder).orElseGet(() -> new StoredLabels(storage).videos(folder));
-        List<VideoSource> videos = videos(storage, config, known, progress);
-        DatasetRequest request = request(storage, videos, config, output, attributes);
+        Found found = find(storage, config, known, progress, notes);
+        DatasetRequest request = request(storage, found.videos(), config, output, attributes);
         check.accept(request);
         known.write(storage.files(), folder);
+        found.keepSummaries(storage.files(), folder);
         return request;
     }
 
-    /** The videos of the inputs, with their prompts in the store. */
-    List<VideoSource> videos(Storage storage, PipelineConfig config, KnownVideos known, IntConsumer progress) {
+    /**
+     * The videos of the inputs, with their prompts in the store.
+     *
+     * @param prompts what was read of each file or folder of labels
+     */
+    record Found(List<VideoSource> videos, List<LabelSummary> prompts) {
+        /** Leaves them in an output folder for whoever writes its run.json. */
+        void keepSummaries(FileSystem files, Location folder) {
+            if (!prompts.isEmpty()) {
+                files.write(folder.resolve(OutputNames.PROMPTS), out -> out.write(Json.bytes(prompts)));
+            }
+        }
+    }
+
+    Found find(
+            Storage storage, PipelineConfig config, KnownVideos known, StepProgress progress, Consumer<String> notes) {
         InputResolver resolver = new InputResolver(storage, config.footage());
-        List<VideoSource> videos = resolver.resolve(inputs, known, progress);
+        List<VideoSource> videos = resolver.resolve(inputs, known, progress.counting("videos found", 0)::finished);
         if (!config.prompts().given() && resolver.prompts().isEmpty()) {
-            return videos;
+            return new Found(videos, List.of());
         }
         List<ClassDefinitions.Definition> wanted = config.classes().byText()
                 ? ClassFile.of(storage.files(), config.classes().names())
                 : List.of();
-        return new PromptReader(storage, config, wanted).process(videos, resolver.prompts());
+        PromptReader reader = new PromptReader(storage, config, wanted, progress);
+        Found found = new Found(reader.process(videos, resolver.prompts()), reader.summaries());
+        found.prompts().stream().limit(NOTED).map(LabelSummary::line).forEach(notes);
+        if (found.prompts().size() > NOTED) {
+            notes.accept(
+                    "run.json will have the same of " + (found.prompts().size() - NOTED) + " more sets of prompts");
+        }
+        return found;
     }
 
     /** The request for videos that were found, whose manifest and classes go to the store. */
@@ -156,6 +183,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
      * @param order which job's steps go first
      * @param again whether a job that is done shall run again
      * @param replace whether the labels of another run in the output folder may be written over
+     * @param notes is told what was read of the prompts, and how far that is
      */
     public Submitted submit(
             WorkflowClient client,
@@ -164,13 +192,17 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
             JobOutput output,
             Priority order,
             boolean again,
-            boolean replace) {
+            boolean replace,
+            Consumer<String> notes) {
         boolean attributes = new ServiceSetup(client).searchAttributesRegistered();
-        DatasetRequest request = request(storage, config, output.uri(), attributes, found -> {}, asked -> {
-            if (!replace) {
-                check(output, storage, asked);
-            }
-        });
+        LocalProgress local = new LocalProgress(notes);
+        DatasetRequest request = local.during(
+                "preparing",
+                () -> request(storage, config, output.uri(), attributes, local.progress(), notes, asked -> {
+                    if (!replace) {
+                        check(output, storage, asked);
+                    }
+                }));
         Job.Submission<DatasetResult> submission = submission(request);
         // A job that is done has to run again where another one has written over its labels.
         boolean anew = again || (replace && !output.isOf(storage.files(), submission.id()));

@@ -1,5 +1,8 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.prompts.PromptSheet;
+import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -12,9 +15,11 @@ import io.flowcut.workflows.video.VideoSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,15 +56,18 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
         PipelineConfig config = job.config().pipeline();
         JobClasses.check(config, job.storage());
         steps.check().accept(config);
-        List<VideoSource> all = whole.videos(job.storage(), config, new KnownVideos(), found -> {});
+        LabelJob.Found found = whole.find(
+                job.storage(), config, new KnownVideos(), job.staging().progress(), job.notes());
+        found.keepSummaries(job.storage().files(), Location.of(job.folder().uri()));
+        List<VideoSource> all = found.videos();
         List<VideoSource> counted = spread(all, COUNTED);
-        List<VideoSource> samples = new ArrayList<>();
+        Map<VideoSource, VideoProber.Length> lengths = new LinkedHashMap<>();
         List<VideoSource> refused = new ArrayList<>();
         for (VideoSource video : counted) {
             try {
                 VideoProber.Length length = new VideoProber(job.storage()).length(video);
                 frames += length.labelled().count();
-                samples.add(middle(video, length));
+                lengths.put(video, length);
             } catch (FlowCutException e) {
                 if (e.type() != ErrorType.BAD_INPUT) {
                     throw e;
@@ -71,8 +79,20 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
         }
         videos = all.size();
         frames = Math.round((double) frames * all.size() / counted.size());
-        List<VideoSource> chosen = Stream.concat(spread(samples, SAMPLED).stream(), refused.stream())
-                .toList();
+        List<VideoSource> chosen = new ArrayList<>();
+        PromptSheet sheet = new PromptSheet(job.storage());
+        for (VideoSource video : spread(List.copyOf(lengths.keySet()), SAMPLED)) {
+            chosen.add(sample(video, Objects.requireNonNull(lengths.get(video)), sheet));
+        }
+        chosen.addAll(refused);
+        // Before the labelling, which it may make needless.
+        Location drawn = Location.of(job.folder().uri()).resolve(OutputNames.PROMPTS_SHEET);
+        if (sheet.isEmpty()) {
+            job.storage().files().delete(drawn);
+        } else {
+            job.storage().files().write(drawn, out -> out.write(sheet.png()));
+            job.notes().accept("the prompts on their frames: " + job.folder().name(OutputNames.PROMPTS_SHEET));
+        }
         submitted = Instant.now();
         return LabelJob.submission(
                 whole.request(job.storage(), chosen, config, job.staging().uri(), false));
@@ -85,15 +105,36 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
                 .toList();
     }
 
-    private static VideoSource middle(VideoSource video, VideoProber.Length length) {
+    private static VideoSource sample(VideoSource video, VideoProber.Length length, PromptSheet sheet) {
         LabelledFrames labelled = length.labelled();
         int count = (int) Math.max(FEWEST_FRAMES, Math.min(MOST_FRAMES, Math.round(SECONDS * length.rate())));
-        int first = (labelled.count() - count) / 2;
-        // Prompts may be in the first frame alone.
-        int from = video.prompts().isPresent() ? 0 : first;
-        return first <= 0
+        int last = labelled.count() - count;
+        int from = last / 2;
+        if (video.prompts().isPresent()) {
+            // Prompts may be in a single frame.
+            int prompted = firstPrompted(video, labelled, sheet);
+            from = IntStream.rangeClosed(0, last)
+                    .filter(i -> labelled.frame(i) <= prompted)
+                    .max()
+                    .orElse(0);
+        }
+        return last / 2 <= 0
                 ? video
-                : video.with(video.settings().between(labelled.frame(from), labelled.frame(from + count)));
+                : video.with(video.settings()
+                        .between(labelled.frame(from), from < last ? labelled.frame(from + count) : labelled.end()));
+    }
+
+    private static int firstPrompted(VideoSource video, LabelledFrames labelled, PromptSheet sheet) {
+        try {
+            return sheet.add(video, labelled);
+        } catch (FlowCutException e) {
+            if (e.type() != ErrorType.BAD_INPUT) {
+                throw e;
+            }
+            // The run skips it and says why.
+            LOG.debug("the prompts of {} cannot be drawn", video.videoId(), e);
+            return 0;
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.MappingIterator;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
@@ -22,7 +23,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Labels that a workflow was asked for by {@link LabelRequest}. Nobody waits for them with an open folder, as {@link Job} does:
@@ -32,6 +34,8 @@ import java.util.function.IntConsumer;
  * @param config of this worker
  */
 public record RequestedLabels(Storage storage, FlowCutConfig config) {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestedLabels.class);
+
     /**
      * Finds the videos, and looks whether the output folder is free.
      *
@@ -39,7 +43,6 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
      * @param resolved what the job runs with
      * @param run tells the run from all others; a name that a folder can have
      * @param attributes whether the service knows our search attributes
-     * @param progress is told how many videos were found so far
      */
     public OpenedLabels open(
             LabelRequest asked,
@@ -47,14 +50,14 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
             PipelineConfig resolved,
             String run,
             boolean attributes,
-            IntConsumer progress) {
+            StepProgress progress) {
         Instant started = Instant.now();
         JobOutput output = JobOutput.of(asked.output());
         storage.check(output.place());
         LabelJob job = new LabelJob(asked.inputs(), asked.name().orElseGet(output::name));
         String staging =
                 output.place().resolve(OutputNames.STAGING).resolve(run).uri();
-        DatasetRequest request = job.request(storage, resolved, staging, attributes, progress, found -> {
+        DatasetRequest request = job.request(storage, resolved, staging, attributes, progress, LOG::info, found -> {
             if (!asked.replace()) {
                 LabelJob.check(output, storage, asGiven(asked, pipeline, found.name(), output));
             }

@@ -9,9 +9,11 @@ import io.flowcut.activities.dataset.Outcomes;
 import io.flowcut.activities.dataset.RunManifest;
 import io.flowcut.activities.dataset.correction.CompleteFrames;
 import io.flowcut.activities.dataset.correction.Sample;
+import io.flowcut.activities.dataset.labels.LabelSummary;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.Content;
+import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Sha256;
@@ -28,11 +30,13 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,15 +78,13 @@ final class SummaryBuilder {
         WaitingObjects waiting = new WaitingObjects(storage.files(), folder);
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
         double seconds = Duration.between(started, ended).toMillis() / 1e3;
+        boolean prompted = StreamSupport.stream(labelled.spliterator(), false)
+                .anyMatch(video -> video.info().source().prompts().isPresent());
         return new RunSummary(
                 RunSummary.FORMAT_VERSION,
                 name,
                 result.failedVideos() == 0 ? "done" : "doneWithSkippedVideos",
-                StreamSupport.stream(labelled.spliterator(), false)
-                                .anyMatch(
-                                        video -> video.info().source().prompts().isPresent())
-                        ? PipelineConfig.withPrompts(labelledBy)
-                        : labelledBy,
+                prompted ? PipelineConfig.withPrompts(labelledBy) : labelledBy,
                 new BuildInfo().versions(),
                 started.truncatedTo(ChronoUnit.SECONDS).toString(),
                 seconds,
@@ -95,6 +97,7 @@ final class SummaryBuilder {
                         result.tracks(),
                         result.segments()),
                 result.classes().orElse(null),
+                prompted ? prompts(storage, folder) : null,
                 estimate(storage, folder, result).orElse(null),
                 new Digests(
                         inputsDigest(labelled),
@@ -113,6 +116,17 @@ final class SummaryBuilder {
                                 waiting.complete(video.info().digest(), complete.of(video.info()))))
                         .iterator(),
                 new ConfigSchema().sections(config));
+    }
+
+    /** None where an earlier release has read them. */
+    private static List<LabelSummary> prompts(Storage storage, Location folder) {
+        Location file = folder.resolve(OutputNames.PROMPTS);
+        Optional<byte[]> kept = storage.files().read(file);
+        try {
+            return kept.isEmpty() ? List.of() : List.of(Json.COMPACT.readValue(kept.get(), LabelSummary[].class));
+        } catch (IOException e) {
+            throw FlowCutException.badInput(file.toString(), "is damaged; remove it, and label again");
+        }
     }
 
     /** A sample is of the tracks that were found, which the manifest of these labels has first. */

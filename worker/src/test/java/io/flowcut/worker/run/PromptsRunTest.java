@@ -11,12 +11,15 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.TestVideo;
+import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import javax.imageio.ImageIO;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -127,6 +130,7 @@ class PromptsRunTest {
     void aManifestGivesVideosTheirOwnBoxesAndAChangeComputesOneVideoAgain() throws IOException {
         Files.writeString(folder.resolve("a.txt"), box(0, 4, 1) + box(FRAMES - 1, 4, 1));
         Files.writeString(folder.resolve("b.txt"), box(0, -1, 2) + box(FRAMES - 1, -1, 2));
+        Files.writeString(folder.resolve("labels.txt"), "person\nbicycle\ncar\n");
         Path manifest = Files.writeString(folder.resolve("videos.jsonl"), """
                 {"video_id": "a", "uri": "clip/frames", "prompts": "a.txt"}
                 {"video_id": "b", "uri": "clip/frames", "prompts": "b.txt"}
@@ -141,7 +145,11 @@ class PromptsRunTest {
         assertFollows("b", 1, 2);
         assertThat(masks("out/masks/c", 3)).isNotEmpty();
         assertThat(output("annotations.json").get("categories").findValuesAsText("name"))
-                .containsExactly("car", "object");
+                .containsExactly("person", "bicycle", "car", "object");
+        assertThat(output("run.json").get("prompts"))
+                .extracting(read ->
+                        read.get("format").asText() + " " + read.get("classes") + " " + read.get("objectsWithIdentity"))
+                .containsExactly("MOTChallenge text {\"car\":2} 2", "MOTChallenge text {\"car\":2} 0");
 
         Files.writeString(folder.resolve("b.txt"), box(0, 5, 2) + box(FRAMES - 1, 5, 2));
         assertThat(label(manifest).exitCode()).isZero();
@@ -152,6 +160,23 @@ class PromptsRunTest {
                         video.get("steps").findValues("computed").stream().anyMatch(frames -> frames.asInt() > 0))
                 .extracting(video -> video.get("videoId").asText())
                 .containsExactly("b");
+    }
+
+    @Test
+    void aPreviewDrawsThePromptsOnTheirFramesAndLabelsWhereTheyAre() throws Exception {
+        Path video = TestVideo.h264("mp4", 160, 120).write(folder.resolve("long.mp4"), 150);
+        Path boxes = Files.writeString(folder.resolve("long.txt"), "141,4,41,31,40,30,1,1,1\n");
+
+        Outputs.Run run = label(
+                video, "--prompts", boxes.toString(), "--preview", "--fps", "5", "--set", "footage.autoStride=false");
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(run.err()).contains("long.txt: read as MOTChallenge text", "1 frame, 1 object", "prompts.png");
+        // The frame is four times as large, eight pixels from the sheet's corner.
+        BufferedImage sheet =
+                ImageIO.read(folder.resolve("out/preview/prompts.png").toFile());
+        assertThat(List.of(sheet.getRGB(8 + 160, 8 + 200), sheet.getRGB(8 + 320, 8 + 240)))
+                .containsOnly(0xffffff00);
     }
 
     @Test

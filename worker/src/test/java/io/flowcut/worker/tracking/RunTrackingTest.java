@@ -39,6 +39,7 @@ class RunTrackingTest {
             new Counts(2, 0, 40, 60, 3, 70),
             null,
             null,
+            null,
             new RunSummary.Digests(DIGEST, DIGEST, DIGEST, DIGEST),
             List.of(new RunSummary.Model("flow", "raft-large", DIGEST, "PyTorch", "fp32", false)),
             List.of(new RunSummary.Step("flow", 40, 0, 3.5)),

@@ -2,6 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 
 /**
@@ -31,7 +32,21 @@ public record AssemblyConfig(
         double valShare,
 
         @Setting(value = "random seed that decides which videos are kept for validation", min = 0, max = 1e9)
-        int seed)
+        int seed,
+
+        @Setting(
+                "words that decide how annotated datasets are read, such as no-crowds (docs/prompts.md); empty = what the files show")
+        @Added
+        String format)
         implements Strict {
     public static final AssemblyConfig DEFAULT = new AssemblyConfig(4, 0.5, 0.35, 0.00002, 0, 0.1, 0);
+
+    public AssemblyConfig {
+        format = format == null ? "" : format;
+    }
+
+    public AssemblyConfig(
+            int maxGap, double minIou, double minScore, double minArea, int maxSegments, double valShare, int seed) {
+        this(maxGap, minIou, minScore, minArea, maxSegments, valShare, seed, "");
+    }
 }

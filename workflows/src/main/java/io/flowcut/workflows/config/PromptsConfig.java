@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 import java.util.Optional;
 
@@ -15,7 +16,7 @@ import java.util.Optional;
 @Section("prompts")
 public record PromptsConfig(
         @Setting(
-                "a file or folder of labels: MOTChallenge text, YOLO, COCO or YouTube-VIS JSON, CVAT XML or PNG masks; empty = none")
+                "a file or folder of labels: MOTChallenge text, YOLO, COCO or YouTube-VIS JSON, CVAT XML, LabelMe, Pascal VOC or PNG masks, also as a zip; empty = none")
         String path,
 
         @Setting(
@@ -33,12 +34,30 @@ public record PromptsConfig(
         @Setting("whether objects that the labels leave out are found and added")
         boolean addMissing,
 
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Labels> labels)
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Labels> labels,
+
+        @Setting(
+                "words that decide how the labels are read, such as yolo,pose (docs/prompts.md); empty = what the files show")
+        @Added
+        String format,
+
+        @Setting(
+                value =
+                        "frames from one labelled number to the next, where the labels are those of samples of a video; 0 = what their images show, or else 1",
+                min = 0,
+                max = 1_000_000)
+        @Added
+        double step)
         implements Strict {
     public static final PromptsConfig DEFAULT = new PromptsConfig("", "auto", "", false, Optional.empty());
 
     public PromptsConfig {
         labels = labels == null ? Optional.empty() : labels;
+        format = format == null ? "" : format;
+    }
+
+    public PromptsConfig(String path, String firstFrame, String size, boolean addMissing, Optional<Labels> labels) {
+        this(path, firstFrame, size, addMissing, labels, "", 0);
     }
 
     /**

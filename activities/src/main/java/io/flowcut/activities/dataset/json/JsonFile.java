@@ -62,6 +62,11 @@ public final class JsonFile {
         this.file = file;
     }
 
+    /** A parser with the same limits, for the start of a file or for a small one. */
+    public static JsonParser parser(InputStream in) throws IOException {
+        return JSON.createParser(in);
+    }
+
     /** Told every element of every list of the file. */
     @FunctionalInterface
     public interface ElementVisitor {

@@ -45,9 +45,7 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
 
     /** Shows each element as it begins, with the names of those that are open, itself last. What describes the tasks goes to {@code meta}. */
     static void walk(Path file, CvatMeta meta, BiConsumer<List<String>, CvatElement> visitor) {
-        XMLInputFactory factory = XMLInputFactory.newFactory();
-        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-        factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
+        XMLInputFactory factory = XmlNode.factory();
         List<String> open = new ArrayList<>();
         StringBuilder text = new StringBuilder();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {

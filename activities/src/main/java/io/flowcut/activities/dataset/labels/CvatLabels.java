@@ -1,14 +1,13 @@
 package io.flowcut.activities.dataset.labels;
 
-import io.flowcut.activities.storage.Location;
 import io.flowcut.workflows.config.ClassNames;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,18 +15,15 @@ import org.jspecify.annotations.Nullable;
  * frames. Shapes of one group are one object, which has the number of the group; other tracks count on from there.
  */
 final class CvatLabels implements LabelReader {
-    private final Path file;
+    private final LabelFile file;
     private final CvatMeta meta = new CvatMeta();
     private int groups;
     private boolean hasTracks;
 
-    CvatLabels(Path file) {
+    CvatLabels(LabelFile file) {
         this.file = file;
         List<CvatTask.CvatTrack> last = new ArrayList<>();
-        CvatFile.walk(file, meta, (open, element) -> {
-            if (open.size() == 1 && !element.name().equals("annotations")) {
-                throw element.broken("not XML that CVAT writes: it begins with <" + element.name() + ">");
-            }
+        CvatFile.walk(file.path(), meta, (open, element) -> {
             groups = Math.max(groups, group(element));
             if (open.size() == 2 && element.name().equals("track")) {
                 hasTracks = true;
@@ -48,8 +44,13 @@ final class CvatLabels implements LabelReader {
     }
 
     @Override
-    public String format() {
-        return "CVAT XML";
+    public LabelFormat format() {
+        return LabelFormat.CVAT;
+    }
+
+    @Override
+    public List<String> variant() {
+        return List.of(hasTracks ? "the keyframes of tracks" : "for images");
     }
 
     @Override
@@ -70,28 +71,62 @@ final class CvatLabels implements LabelReader {
     }
 
     @Override
-    public void read(Consumer<Label> sink) {
-        List<Consumer<CvatElement>> shapes = new ArrayList<>(List.of(element -> {}));
-        CvatFile.walk(file, new CvatMeta(), (open, element) -> {
+    public void read(LabelSink sink) {
+        List<Shapes> shapes = new ArrayList<>(List.of(element -> {}));
+        CvatFile.walk(file.path(), new CvatMeta(), (open, element) -> {
             if (open.size() == 2) {
+                shapes.get(0).end();
                 shapes.set(
                         0,
                         switch (element.name()) {
                             case "track" -> new TrackShapes(element, sink);
-                            case "image" -> imageShapes(element, sink);
+                            case "image" -> new ImageShapes(element, sink);
                             default -> other -> {};
                         });
             } else if (open.size() == 3) {
                 shapes.get(0).accept(element);
             }
         });
+        shapes.get(0).end();
     }
 
-    private static Consumer<CvatElement> imageShapes(CvatElement of, Consumer<Label> sink) {
-        Label.Image image = Label.Image.named(of.text("name"), of.whole("width"), of.whole("height"));
-        sink.accept(Label.of(image));
-        return element ->
-                shape(element, image).ifPresent(shape -> sink.accept(new Label(image, null, category(element), shape)));
+    /** Takes the shapes of one track or one image. */
+    private interface Shapes {
+        void accept(CvatElement element);
+
+        default void end() {}
+    }
+
+    private final class ImageShapes implements Shapes {
+        private final Label.Image image;
+        private final LabelSink sink;
+        private final Map<List<?>, Label> grouped = new LinkedHashMap<>();
+
+        ImageShapes(CvatElement of, LabelSink sink) {
+            this.sink = sink;
+            image = Label.Image.named(of.text("name"), of.whole("width"), of.whole("height"));
+            sink.accept(file, Label.of(image));
+        }
+
+        @Override
+        public void accept(CvatElement element) {
+            Optional<Label> label =
+                    shape(element, image, sink).map(shape -> new Label(image, null, category(element), shape));
+            if (label.isPresent() && group(element) > 0) {
+                grouped.merge(
+                        List.of(group(element), element.find("label")),
+                        label.get(),
+                        (one, other) -> new Label(
+                                image, null, one.category(), one.shape().with(other.shape())));
+            } else {
+                label.ifPresent(single -> sink.accept(file, single));
+            }
+        }
+
+        @Override
+        public void end() {
+            grouped.values().forEach(label -> sink.accept(file, label));
+        }
     }
 
     private static @Nullable String category(CvatElement element) {
@@ -100,20 +135,18 @@ final class CvatLabels implements LabelReader {
                 .orElse(null);
     }
 
-    /** Takes the shapes of one track. */
-    private final class TrackShapes implements Consumer<CvatElement> {
+    private final class TrackShapes implements Shapes {
         private final Label.Image video;
         private final long identity;
         private final @Nullable String category;
-        private final Consumer<Label> sink;
+        private final LabelSink sink;
         private int first;
         private int keyframes;
 
-        TrackShapes(CvatElement track, Consumer<Label> sink) {
+        TrackShapes(CvatElement track, LabelSink sink) {
             this.sink = sink;
             Label.Image task = meta.video(track);
-            video = new Label.Image(
-                    Location.of(file).name() + "/" + task.name(), task.frame(), task.width(), task.height());
+            video = new Label.Image(file.name() + "/" + task.name(), task.frame(), task.width(), task.height());
             identity = group(track) > 0 ? group(track) : groups + 1L + track.whole("id");
             category = category(track);
         }
@@ -124,8 +157,9 @@ final class CvatLabels implements LabelReader {
                 return;
             }
             int frame = element.whole("frame") - video.frame();
-            Optional<Shape> shape =
-                    element.flag("outside", false) ? Optional.of(Shape.of(Shape.Kind.OUTSIDE)) : shape(element, video);
+            Optional<Shape> shape = element.flag("outside", false)
+                    ? Optional.of(Shape.of(Shape.Kind.OUTSIDE))
+                    : shape(element, video, sink);
             shape.ifPresent(here -> {
                 first = keyframes++ == 0 ? frame : first;
                 // An object that was drawn only once is also looked for in the frames before.
@@ -137,16 +171,18 @@ final class CvatLabels implements LabelReader {
         }
 
         private void give(int frame, Shape shape) {
-            sink.accept(new Label(
-                    new Label.Image(video.name(), Math.max(0, frame), video.width(), video.height()),
-                    identity,
-                    category,
-                    shape));
+            sink.accept(
+                    file,
+                    new Label(
+                            new Label.Image(video.name(), Math.max(0, frame), video.width(), video.height()),
+                            identity,
+                            category,
+                            shape));
         }
     }
 
     /** Empty for lines, skeletons and tags. */
-    private static Optional<Shape> shape(CvatElement element, Label.Image image) {
+    private static Optional<Shape> shape(CvatElement element, Label.Image image, LabelSink sink) {
         if (element.name().equals("points")) {
             double[] points = element.coordinates(element.text("points"), ";,");
             if (points.length % 2 != 0) {
@@ -154,7 +190,11 @@ final class CvatLabels implements LabelReader {
             }
             return Optional.of(Shape.of(Shape.Kind.POINTS, points));
         }
-        return CvatShape.read(element).map(CvatShape::area).map(area -> {
+        Optional<CvatShape> read = CvatShape.read(element);
+        if (read.isEmpty() && !element.name().matches("tag|attribute")) {
+            sink.leaveOut(Shape.NO_AREA);
+        }
+        return read.map(CvatShape::area).map(area -> {
             if (area instanceof CvatShape.Polygon polygon) {
                 Shape drawn = Shape.ofPolygons(List.of(polygon.corners()));
                 return element.name().equals("box") ? Shape.of(Shape.Kind.BOX, drawn.bounds()) : drawn;

@@ -28,6 +28,9 @@ public record Label(
      * @param width in the units of the coordinates: 1 where these are normalised, and 0 where the file does not say
      */
     public record Image(String name, int frame, int width, int height) {
+        /** The longest side that a file may give. */
+        static final int LARGEST = 1 << 15;
+
         static Image named(String name, int width, int height) {
             return new Image(name.replace('\\', '/'), -1, width, height);
         }

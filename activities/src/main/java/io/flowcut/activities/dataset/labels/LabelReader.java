@@ -1,22 +1,18 @@
 package io.flowcut.activities.dataset.labels;
 
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
 
 /**
- * Labels in some format, which are read one by one so that they may be larger than memory. {@link LabelFormats} opens them. What is malformed
- * throws a {@link FlowCutException} of type BadInput that names the file and the place.
+ * Labels in some format, which are read one by one so that they may be larger than memory. A reader decides on the variant of its format when
+ * it is made. What is malformed throws a {@link FlowCutException} of type BadInput that names the file and the place.
  */
-public interface LabelReader {
-    /** What people call the format. */
-    String format();
+interface LabelReader {
+    LabelFormat format();
 
-    /** The one file of COCO or YouTube-VIS, beside which their images lie. */
-    default Optional<Path> json() {
-        return Optional.empty();
+    /** What it has decided, as clauses. Where another reading is possible, a clause names the option for that. */
+    default List<String> variant() {
+        return List.of();
     }
 
     /** The classes that the labels list, in their order; empty where they have no list. */
@@ -24,7 +20,7 @@ public interface LabelReader {
         return List.of();
     }
 
-    /** The number of a video's first frame, where the format defines it. */
+    /** The number of a video's first frame, where the format or the labels define it. */
     default OptionalInt firstFrame() {
         return OptionalInt.empty();
     }
@@ -35,5 +31,5 @@ public interface LabelReader {
     }
 
     /** Hands over all labels, in no particular order of frames. */
-    void read(Consumer<Label> sink);
+    void read(LabelSink sink);
 }

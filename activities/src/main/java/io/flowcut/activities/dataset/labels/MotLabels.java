@@ -1,23 +1,21 @@
 package io.flowcut.activities.dataset.labels;
 
 import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.DiskFiles;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.TextFile;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
- * MOTChallenge text: a file for each video, with rows of frame, identity, left, top, width, height, confidence and class. Frames and pixels count
- * from 1. Rows of MOTS have frame, identity, class, height, width and run lengths.
+ * MOTChallenge and MOTS text: a file for each video, with a row for each object in each frame; see {@link MotLayout}. Pixels count from 1.
  */
 public final class MotLabels implements LabelReader {
     /** The classes of MOT16 and later, from 1. */
@@ -36,82 +34,91 @@ public final class MotLabels implements LabelReader {
             "reflection",
             "crowd");
 
-    private static final List<String> MOTS_CLASSES = List.of("car", "pedestrian");
-    private static final int MOTS_IGNORED = 10;
+    private static final Pattern BENCHMARK = Pattern.compile("\\bMOTS?\\d\\d-\\d\\d");
 
-    /** Normalised boxes may reach a little beyond the edge. */
-    private static final double NORMALISED = 2;
+    private final List<LabelFile> files;
+    private final Function<LabelFile, String> info;
+    private final MotLayout layout;
+    private final MotClasses classes;
 
-    private final Map<String, Path> files;
-    private final List<String> classes;
-
-    /**
-     * @param files by their paths, which name their videos
-     * @param classes what the numbers from 1 stand for; empty for those of MOTChallenge
-     */
-    public MotLabels(Map<String, Path> files, List<String> classes) {
+    private MotLabels(List<LabelFile> files, Function<LabelFile, String> info, MotLayout layout, MotClasses classes) {
         this.files = files;
+        this.info = info;
+        this.layout = layout;
         this.classes = classes;
     }
 
-    /** Whether a row may be one of this format. In YOLO's, the second number is a coordinate. */
-    static boolean fits(NumberRow row) {
-        return row.size() >= 6 && NumberRow.isNumber(row.cells().get(1)) && row.number(1) % 1 == 0;
+    /** @param info the text of a file's seqinfo.ini; empty where it has none */
+    static MotLabels of(
+            List<LabelFile> files,
+            Function<LabelFile, String> info,
+            Optional<LabelClasses> list,
+            ReadOptions options,
+            StepProgress progress) {
+        MotLayout layout = new MotLayout(files, progress);
+        LabelFile file = files.get(0);
+        String sequence = info.apply(file);
+        // Datasets of animals and dancers have a seqinfo.ini too, and the class 1 throughout.
+        boolean benchmark = BENCHMARK.matcher(file.name() + " " + sequence).find()
+                || (!sequence.isEmpty() && layout.classNumbers().size() > 1);
+        return new MotLabels(files, info, layout, MotClasses.decide(layout, file, list, benchmark, options));
+    }
+
+    /**
+     * Reads the files of a benchmark or a tracker together.
+     *
+     * @param paths by the names that the images of their labels get
+     * @param classes what the numbers from 1 stand for
+     */
+    public static void read(Map<String, Path> paths, List<String> classes, Consumer<Label> labels) {
+        List<LabelFile> files = paths.entrySet().stream().map(path -> LabelFile.of(path.getValue(), path.getKey())).toList();
+        Function<LabelFile, String> info = file -> {
+            Path path = file.path().toAbsolutePath().resolveSibling("../seqinfo.ini").normalize();
+            return Files.isRegularFile(path) ? LabelFile.of(path, "").text() : "";
+        };
+        new MotLabels(files, info, new MotLayout(files, any -> {}), new MotClasses(classes, 1, true, ""))
+                .read((file, label) -> labels.accept(label));
     }
 
     @Override
-    public String format() {
-        return "MOTChallenge text";
+    public LabelFormat format() {
+        return LabelFormat.MOT;
+    }
+
+    @Override
+    public List<String> variant() {
+        return Stream.of(
+                        layout.hasMasks() ? "MOTS" : layout.columns() + " columns",
+                        layout.isNormalised() ? "normalised" : "",
+                        classes.clause())
+                .filter(clause -> !clause.isEmpty())
+                .toList();
     }
 
     @Override
     public List<String> classes() {
-        return classes;
+        return classes.listed() ? classes.names() : List.of();
     }
 
     @Override
     public OptionalInt firstFrame() {
-        return OptionalInt.of(1);
+        return OptionalInt.of(layout.firstFrame());
     }
 
     @Override
-    public void read(Consumer<Label> sink) {
-        files.forEach((name, file) -> {
-            Label.Image video = video(name, file);
+    public void read(LabelSink sink) {
+        for (LabelFile file : files) {
+            String sequence = info.apply(file);
+            Label.Image video = layout.isNormalised()
+                    ? new Label.Image(file.name(), 0, 1, 1)
+                    : new Label.Image(file.name(), 0, side(sequence, "imWidth"), side(sequence, "imHeight"));
             NumberRow.forEach(file, row -> {
-                if (row.size() < 6 || row.whole(0) < 0) {
-                    throw row.broken("expected frame, identity, left, top, width and height");
+                if (layout.isIgnored(row)) {
+                    sink.leaveOut(layout.hasMasks() ? "ignore regions" : "rows with 0 in column 7");
                 }
-                sink.accept(hasMask(row) ? mask(name, row) : box(video, row));
+                sink.accept(file, MotLayout.hasMask(row) ? mask(file.name(), row) : box(video, row));
             });
-        });
-    }
-
-    private static boolean hasMask(NumberRow row) {
-        // Run lengths may consist of digits alone, but they are far more of them than in a height.
-        return row.size() == 6
-                && (!NumberRow.isNumber(row.cells().get(5))
-                        || row.cells().get(5).matches("\\d{7,}"));
-    }
-
-    /** The size of its frames: 1 where coordinates are normalised, or what seqinfo.ini says. */
-    private static Label.Image video(String name, Path file) {
-        boolean[] normalised = {true};
-        NumberRow.read(file, row -> {
-            normalised[0] = row.size() >= 6
-                    && !hasMask(row)
-                    && IntStream.range(2, 6).allMatch(i -> Math.abs(row.number(i)) < NORMALISED);
-            return normalised[0];
-        });
-        if (normalised[0]) {
-            return new Label.Image(name, 0, 1, 1);
         }
-        Path info = file.toAbsolutePath().resolveSibling("../seqinfo.ini").normalize();
-        String text = new DiskFiles(false)
-                .read(Location.of(info))
-                .map(bytes -> TextFile.text(info.toString(), bytes))
-                .orElse("");
-        return new Label.Image(name, 0, side(text, "imWidth"), side(text, "imHeight"));
     }
 
     private static int side(String info, String key) {
@@ -126,15 +133,12 @@ public final class MotLabels implements LabelReader {
         if (row.number(4) < 0 || row.number(5) < 0) {
             throw row.broken("the width or the height of the box is negative");
         }
-        boolean ignored = row.size() > 6 && row.number(6) == 0;
-        // With ten columns, the last three are a position in the world.
-        int category = row.size() == 8 || row.size() == 9 ? row.whole(7) : 0;
         return new Label(
                 new Label.Image(video.name(), row.whole(0), video.width(), video.height()),
                 row.whole(1) < 0 ? null : Long.valueOf(row.whole(1)),
-                name(category, CLASSES),
+                classes.name(layout.classOf(row)),
                 Shape.of(
-                        ignored ? Shape.Kind.IGNORED : Shape.Kind.BOX,
+                        layout.isIgnored(row) ? Shape.Kind.IGNORED : Shape.Kind.BOX,
                         left,
                         top,
                         left + row.number(4),
@@ -156,12 +160,7 @@ public final class MotLabels implements LabelReader {
         return new Label(
                 new Label.Image(name, row.whole(0), width, height),
                 (long) row.whole(1),
-                name(row.whole(2), MOTS_CLASSES),
-                new Shape(row.whole(2) == MOTS_IGNORED ? Shape.Kind.IGNORED : Shape.Kind.MASK, List.of(), mask));
-    }
-
-    private @Nullable String name(int category, List<String> usual) {
-        List<String> names = classes.isEmpty() ? usual : classes;
-        return category < 1 ? null : category <= names.size() ? names.get(category - 1) : "class-" + category;
+                classes.name(layout.classOf(row)),
+                new Shape(layout.isIgnored(row) ? Shape.Kind.IGNORED : Shape.Kind.MASK, List.of(), mask));
     }
 }

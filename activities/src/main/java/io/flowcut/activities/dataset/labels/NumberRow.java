@@ -7,15 +7,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** A line of numbers in a text file, with any of the separators and encodings that editors and spreadsheets write. */
-record NumberRow(Path file, int line, List<String> cells) {
+record NumberRow(LabelFile file, int line, List<String> cells) {
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
     private static final Pattern NOT_COMMAS = Pattern.compile("\\h*[;\\t|]\\h*");
     private static final Pattern SPACE_BETWEEN_NUMBERS = Pattern.compile("\\d\\h+[-\\d]");
@@ -28,9 +27,14 @@ record NumberRow(Path file, int line, List<String> cells) {
     /** Lines that may stand above the first row: titles and headings. */
     private static final int HEADINGS = 5;
 
-    /** Reads rows for as long as the reader returns true. A file that does not soon begin with numbers has none. */
-    static void read(Path file, Predicate<NumberRow> reader) {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+    /**
+     * Reads rows for as long as the reader returns true. A file that does not soon begin with numbers has none.
+     *
+     * @return the cells of the first line above the rows that has as many as a table of boxes, in lower case; none without such a line
+     */
+    static List<String> read(LabelFile file, Predicate<NumberRow> reader) {
+        List<String> heading = List.of();
+        try (InputStream in = new BufferedInputStream(file.open())) {
             in.mark(2);
             byte[] start = in.readNBytes(2);
             in.reset();
@@ -44,16 +48,22 @@ record NumberRow(Path file, int line, List<String> cells) {
                     continue;
                 }
                 begun |= cells.size() > 1 && isNumber(cells.get(0)) && isNumber(cells.get(1));
+                if (!begun && heading.isEmpty() && cells.size() >= 6) {
+                    heading = cells.stream()
+                            .map(cell -> cell.toLowerCase(Locale.ROOT))
+                            .toList();
+                }
                 if (begun ? !reader.test(new NumberRow(file, number, cells)) : ++headings > HEADINGS) {
-                    return;
+                    break;
                 }
             }
         } catch (IOException e) {
-            throw FlowCutException.badInput(file.toString(), "cannot be read: " + e.getMessage());
+            throw file.unreadable(e);
         }
+        return heading;
     }
 
-    static void forEach(Path file, Consumer<NumberRow> reader) {
+    static void forEach(LabelFile file, Consumer<NumberRow> reader) {
         read(file, row -> {
             reader.accept(row);
             return true;

@@ -5,6 +5,7 @@ import io.flowcut.activities.mask.Polygons;
 import io.flowcut.activities.mask.Rle;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Shape(
         Kind kind, List<double[]> points, @Nullable Rle mask) {
+    /** Why lines and skeletons are left out. */
+    static final String NO_AREA = "shapes that cover no area";
+
     /** The kinds, from those that say least of an object to those that say most. */
     public enum Kind {
         /** No object: the label only tells that its image is a part of the dataset. */
@@ -48,6 +52,31 @@ public record Shape(
                 && first.length <= 10
                 && IntStream.range(0, first.length).allMatch(i -> first[i] == box[i % 2] || first[i] == box[2 + i % 2]);
         return rectangle ? of(Kind.BOX, box) : shape;
+    }
+
+    static boolean isPolygon(double[] corners) {
+        return corners.length >= 6 && corners.length % 2 == 0;
+    }
+
+    /** The same place as a crowd or a distractor. */
+    Shape ignored() {
+        return new Shape(Kind.IGNORED, points, mask);
+    }
+
+    /** One object of two parts. Of a box and a mask it is the mask, since a box around an object is often grouped with its mask. */
+    Shape with(Shape other) {
+        if (kind != other.kind && !(givesMask() && other.givesMask())) {
+            return kind.compareTo(other.kind) > 0 ? this : other;
+        }
+        Rle sized = mask == null ? other.mask : mask;
+        if (sized != null) {
+            int width = sized.width();
+            int height = sized.height();
+            return of(Rle.merge(List.of(pixels(width, height), other.pixels(width, height)), false));
+        }
+        Shape both = new Shape(
+                kind, Stream.concat(points.stream(), other.points.stream()).toList(), null);
+        return kind == Kind.BOX ? of(kind, both.bounds()) : both;
     }
 
     public boolean showsObject() {

@@ -38,8 +38,7 @@ final class MotText {
     static Map<String, Sequence> read(Map<String, Path> files) {
         Map<String, MotText> texts = new TreeMap<>();
         files.forEach((name, file) -> texts.put(name, new MotText(file)));
-        new MotLabels(files, NUMBERS)
-                .read(label ->
+        MotLabels.read(files, NUMBERS, label ->
                         Objects.requireNonNull(texts.get(label.image().name())).add(label));
         Map<String, Sequence> sequences = new TreeMap<>();
         texts.forEach((name, text) -> sequences.put(name, text.sequence()));
@@ -48,7 +47,7 @@ final class MotText {
 
     static boolean hasFrameZero(Map<String, Path> files) {
         boolean[] found = {false};
-        new MotLabels(files, NUMBERS).read(label -> found[0] |= label.image().frame() == 0);
+        MotLabels.read(files, NUMBERS, label -> found[0] |= label.image().frame() == 0);
         return found[0];
     }
 
