@@ -52,10 +52,12 @@ record KeypointFit(int columns, double share) {
     /** Visibilities are whole numbers up to 2 for all keypoints, or confidences for all. So an identity is not taken for the last of them. */
     private static boolean hasVisibilities(List<NumberRow> rows, int columns) {
         return IntStream.iterate(FIRST + 2, i -> i < FIRST + columns, i -> i + 3)
-                        .mapToObj(i -> rows.stream().allMatch(row -> row.number(i) % 1 == 0 && row.number(i) <= 2))
-                        .distinct()
-                        .count()
-                == 1 && rows.stream().allMatch(row -> row.number(FIRST + columns - 1) <= 2);
+                                .mapToObj(i ->
+                                        rows.stream().allMatch(row -> row.number(i) % 1 == 0 && row.number(i) <= 2))
+                                .distinct()
+                                .count()
+                        == 1
+                && rows.stream().allMatch(row -> row.number(FIRST + columns - 1) <= 2);
     }
 
     /** Those that are not at the origin, where missing keypoints are put. */

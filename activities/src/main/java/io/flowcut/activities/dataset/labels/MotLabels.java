@@ -6,6 +6,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -71,9 +72,14 @@ public final class MotLabels implements LabelReader {
      * @param classes what the numbers from 1 stand for
      */
     public static void read(Map<String, Path> paths, List<String> classes, Consumer<Label> labels) {
-        List<LabelFile> files = paths.entrySet().stream().map(path -> LabelFile.of(path.getValue(), path.getKey())).toList();
+        List<LabelFile> files = paths.entrySet().stream()
+                .map(path -> LabelFile.of(path.getValue(), path.getKey()))
+                .toList();
         Function<LabelFile, String> info = file -> {
-            Path path = file.path().toAbsolutePath().resolveSibling("../seqinfo.ini").normalize();
+            Path path = file.path()
+                    .toAbsolutePath()
+                    .resolveSibling("../seqinfo.ini")
+                    .normalize();
             return Files.isRegularFile(path) ? LabelFile.of(path, "").text() : "";
         };
         new MotLabels(files, info, new MotLayout(files, any -> {}), new MotClasses(classes, 1, true, ""))
@@ -114,7 +120,7 @@ public final class MotLabels implements LabelReader {
                     : new Label.Image(file.name(), 0, side(sequence, "imWidth"), side(sequence, "imHeight"));
             NumberRow.forEach(file, row -> {
                 if (layout.isIgnored(row)) {
-                    sink.leaveOut(layout.hasMasks() ? "ignore regions" : "rows with 0 in column 7");
+                    sink.leaveOut(layout.hasMasks() ? "ignore regions" : "rows flagged as ignored");
                 }
                 sink.accept(file, MotLayout.hasMask(row) ? mask(file.name(), row) : box(video, row));
             });

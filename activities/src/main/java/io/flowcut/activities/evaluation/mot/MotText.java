@@ -38,8 +38,10 @@ final class MotText {
     static Map<String, Sequence> read(Map<String, Path> files) {
         Map<String, MotText> texts = new TreeMap<>();
         files.forEach((name, file) -> texts.put(name, new MotText(file)));
-        MotLabels.read(files, NUMBERS, label ->
-                        Objects.requireNonNull(texts.get(label.image().name())).add(label));
+        MotLabels.read(
+                files,
+                NUMBERS,
+                label -> Objects.requireNonNull(texts.get(label.image().name())).add(label));
         Map<String, Sequence> sequences = new TreeMap<>();
         texts.forEach((name, text) -> sequences.put(name, text.sequence()));
         return sequences;
