@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +106,18 @@ class LabelsInS3Test {
                 .filteredOn(key -> key.endsWith(".png"))
                 .as("one image tells what its folder holds")
                 .hasSize(1);
+    }
+
+    @Test
+    void theImagesThatLabelMeEmbedsAreNotKept() throws IOException {
+        put("set/gate_0.json", """
+                {"shapes": [{"label": "Käfer", "shape_type": "rectangle", "points": [[10, 6], [30, 18]]}], "imageData": "%s"}""".formatted("A".repeat(2 << 20)));
+
+        assertThat(job.objects(read("set", any -> {}))).containsExactly("0: 0 Käfer 10,6 20x12");
+        try (Stream<Path> stored = Files.walk(folder.resolve("store"))) {
+            assertThat(stored.mapToLong(file -> file.toFile().length()).max().orElseThrow())
+                    .isLessThan(100_000);
+        }
     }
 
     @Test

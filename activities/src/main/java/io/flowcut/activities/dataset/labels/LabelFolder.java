@@ -52,7 +52,10 @@ public final class LabelFolder implements AutoCloseable {
     private static final StepKey FETCH = StepKey.of("label files", 1);
 
     /** Larger files are fetched one by one. */
-    private static final long SMALL = 1 << 20;
+    private static final long SMALL = 8 << 20;
+
+    /** LabelMe embeds each image in its file of labels. */
+    private static final Pattern EMBEDDED_IMAGE = Pattern.compile("\"imageData\"\\s*:\\s*\"[^\"]*+\"");
 
     /** Names in the path of a file. MOTChallenge names a video two folders above its file. */
     private static final int LEAST_NAMES = 3;
@@ -200,12 +203,22 @@ public final class LabelFolder implements AutoCloseable {
                 storage.artifacts(),
                 FETCH,
                 List.copyOf(missing.keySet()),
-                entry -> storage.files().read(entry.location()).orElseThrow(() -> gone(entry.location())),
+                entry -> withoutImage(storage.files().read(entry.location()).orElseThrow(() -> gone(entry.location()))),
                 (entry, content) -> {
                     Objects.requireNonNull(missing.get(entry)).offset = fetched.append(content);
                     counted.finished(done.incrementAndGet());
                 });
         return wanted;
+    }
+
+    /** In Latin-1 every byte is one character, so all others stay as they are. */
+    private static byte[] withoutImage(byte[] content) {
+        return content.length == 0 || content[0] != '{'
+                ? content
+                : EMBEDDED_IMAGE
+                        .matcher(new String(content, StandardCharsets.ISO_8859_1))
+                        .replaceFirst("\"imageData\": null")
+                        .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     private static FlowCutException gone(Location file) {
