@@ -9,6 +9,7 @@ import io.flowcut.activities.dataset.labels.LabelFile;
 import io.flowcut.activities.dataset.labels.LabelFolder;
 import io.flowcut.activities.dataset.labels.LabelFormat;
 import io.flowcut.activities.dataset.labels.LabelSet;
+import io.flowcut.activities.dataset.labels.LabelSummary;
 import io.flowcut.activities.dataset.labels.ReadOptions;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.step.StepProgress;
@@ -26,6 +27,7 @@ import io.flowcut.activities.video.input.VideoIds;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
+import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
@@ -93,8 +95,11 @@ final class AnnotatedSelector {
                                 .filter(name -> !name.equals(ClassNames.NONE))
                                 .toList(),
                         place.toString());
-                return writer.commit(
-                        request.labels(), new Dropped(0, 0, 0, 0, empty, 0, 0), warnings(), List.copyOf(classes));
+                LabelSummary summary = set.summary(List.of());
+                long leftOut = summary.leftOut().values().stream().reduce(0L, Long::sum);
+                Dropped dropped =
+                        new Dropped(0, 0, 0, 0, empty, 0, 0, 0, new AssemblyResult.LeftOut(0, 0, 0, 0, 0, 0, leftOut));
+                return writer.commit(request.labels(), dropped, warnings(), List.copyOf(classes), summary.line());
             }
         });
     }
@@ -114,29 +119,28 @@ final class AnnotatedSelector {
         }
         classes.addAll(set.classes());
         classes.addAll(labels.classes());
-        Map<FileSystem.Entry, Source> stills = new LinkedHashMap<>();
+        // Several files of labels may name one image.
+        Map<FileSystem.Entry, List<Source>> stills = new LinkedHashMap<>();
         for (Map<Source, LabelFile> video : videos(set, labels)) {
-            if (video.size() == 1) {
-                video.forEach((image, file) -> stills.put(LabelFolder.entry(file), image));
-            } else {
+            Source first = video.keySet().iterator().next();
+            if (video.size() > 1) {
                 addVideo(set, video, labels, writer);
+            } else if (labels.hasLabels(first)) {
+                video.forEach(
+                        (image, file) -> stills.computeIfAbsent(LabelFolder.entry(file), none -> new ArrayList<>())
+                                .add(image));
+            } else {
+                empty++;
             }
         }
-        empty += stills.values().stream()
-                .filter(image -> !labels.hasLabels(image))
-                .count();
-        stills.values().removeIf(image -> !labels.hasLabels(image));
         FileBatches.read(
                 storage.artifacts(),
                 MEASURE,
                 List.copyOf(stills.keySet()),
                 this::measure,
-                (file, facts) -> addImage(
-                        set,
-                        file.location(),
-                        ImageFacts.of(facts),
-                        labels.of(Objects.requireNonNull(stills.get(file))),
-                        writer));
+                (file, facts) -> stills.getOrDefault(file, List.of())
+                        .forEach(image ->
+                                addImage(set, file.location(), ImageFacts.of(facts), labels.of(image), writer)));
         if (segments == 0 && !missing.isEmpty()) {
             throw FlowCutException.badInput(
                     place.toString(),
@@ -169,14 +173,18 @@ final class AnnotatedSelector {
 
     /** The frames of each video with their files. In YouTube-VIS a video is a folder. */
     private Collection<Map<Source, LabelFile>> videos(LabelSet set, LabelsByImage labels) {
-        Map<Location, Map<Source, LabelFile>> videos = new LinkedHashMap<>();
+        Map<Object, Map<Source, LabelFile>> videos = new LinkedHashMap<>();
         for (Source source : labels.images()) {
             boolean frame =
                     set.format() == LabelFormat.YTVIS && source.image().name().contains("/");
             set.image(source.file(), source.image())
                     .ifPresentOrElse(
                             file -> videos.computeIfAbsent(
-                                            frame ? file.location().parent() : file.location(),
+                                            frame
+                                                    ? List.of(
+                                                            source.file(),
+                                                            file.location().parent())
+                                                    : source,
                                             any -> new LinkedHashMap<>())
                                     .put(source, file),
                             () -> miss(set, source, labels));

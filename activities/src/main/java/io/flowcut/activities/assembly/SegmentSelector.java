@@ -122,7 +122,7 @@ final class SegmentSelector {
                 warnings.add(request.labels() + ": annotations.json is missing or was changed, so the objects that"
                         + " segments.json lacks are left out; label again");
             }
-            return writer.commit(request.labels(), dropped.plus(filter.dropped()), warnings, file.classes());
+            return writer.commit(request.labels(), dropped.plus(filter.dropped()), warnings, file.classes(), "");
         }
     }
 

@@ -47,10 +47,11 @@ final class SelectionWriter implements AutoCloseable {
         segments = 0;
     }
 
-    SegmentSelection commit(String labels, Dropped dropped, List<String> warnings, List<String> classes) {
+    /** @param read as in the selection */
+    SegmentSelection commit(String labels, Dropped dropped, List<String> warnings, List<String> classes, String read) {
         try (ArtifactSink videos = store.create(TYPE)) {
             index.forEach(video -> videos.write(Json.line(video)));
-            return new SegmentSelection(labels, sink.commit(), videos.commit(), dropped, warnings, classes);
+            return new SegmentSelection(labels, sink.commit(), videos.commit(), dropped, warnings, classes, read);
         }
     }
 

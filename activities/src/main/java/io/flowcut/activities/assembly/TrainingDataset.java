@@ -98,7 +98,16 @@ final class TrainingDataset {
         String digest = writeFiles(request, output, segments, train, val, reviews, progress);
         Dropped all = dropped.plus(train.dropped).plus(val.dropped);
         writeDescriptions(request, output, List.of(train, val), reviews, digest, all.objects());
-        return new AssemblyResult(digest, train.statistics.split(), val.statistics.split(), all, warnings);
+        return new AssemblyResult(
+                digest,
+                train.statistics.split(),
+                val.statistics.split(),
+                all,
+                warnings,
+                request.selections().stream()
+                        .map(SegmentSelection::read)
+                        .filter(line -> !line.isEmpty())
+                        .toList());
     }
 
     private List<IndexedVideo> readIndex(ArtifactRef ref) {

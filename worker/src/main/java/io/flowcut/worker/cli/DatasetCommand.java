@@ -46,7 +46,7 @@ final class DatasetCommand extends BaseCommand {
                 arity = "1..*",
                 paramLabel = "LABELS",
                 description =
-                        "Output folders of flowcut label, and YOLO, COCO or YouTube-VIS datasets with masks: a folder, its data.yaml or a JSON file.")
+                        "Output folders of flowcut label, and YOLO, COCO, YouTube-VIS, LabelMe or Pascal VOC datasets with masks: a folder, its data.yaml or a JSON file.")
         private List<String> labels;
 
         @Option(
@@ -96,6 +96,7 @@ final class DatasetCommand extends BaseCommand {
         private void print(Location folder, AssemblyResult result) {
             PrintWriter text = terminal().out();
             if (!output.quiet) {
+                result.read().forEach(text::println);
                 line(text, "train", result.train());
                 line(text, "val", result.val());
                 Dropped dropped = result.dropped();
@@ -120,6 +121,7 @@ final class DatasetCommand extends BaseCommand {
                 json.put("train", result.train());
                 json.put("val", result.val());
                 json.put("dropped", result.dropped());
+                json.put("read", result.read());
                 json.put("warnings", result.warnings());
                 terminal().json(json);
             }

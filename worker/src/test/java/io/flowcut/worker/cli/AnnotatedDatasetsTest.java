@@ -136,7 +136,46 @@ class AnnotatedDatasetsTest extends CommandTest {
                 .asString()
                 .contains("b.jpg", Json.text(Rle.full(16, 12).placed(48, 36, 64, 48)));
         assertThat(out.toString()).contains("missing or damaged: ", "lost.txt", "1 objects have a box but no mask");
+        assertThat(out.toString())
+                .contains(
+                        "yolo: read as YOLO labels (classes of data.yaml): 3 frames, 3 objects (polygons 3; no identities); classes: dog 2, cat 1;"
+                                + " left out: objects whose images are missing 1, objects without a mask 1",
+                        "left out: 2 objects (2 of annotated datasets)");
         assertThat(folder.resolve("dataset/README.md")).content().contains("with the masks of annotated datasets");
+    }
+
+    @Test
+    void labelMePascalVocAndTheBrushMasksOfCvatAreDatasetsToo() throws IOException {
+        for (String name : List.of("labelme/a.png", "voc/JPEGImages/b.jpg", "cvat/images/default/c.png")) {
+            image(name);
+        }
+        text("labelme/a.json", """
+                {"shapes": [{"label": "cat", "points": [[4, 4], [40, 4], [4, 40]]}], "imagePath": "a.png"}""");
+        text("voc/Annotations/b.xml", """
+                <annotation><object><name>dog</name><polygon><x1>4</x1><y1>4</y1><x2>40</x2><y2>4</y2><x3>4</x3><y3>40</y3></polygon></object></annotation>""");
+        text("cvat/annotations/instances_default.json", """
+                {"images": [{"id": 1, "file_name": "c.png", "width": 64, "height": 48}], "categories": [{"id": 1, "name": "horse"}],
+                 "annotations": [{"image_id": 1, "category_id": 1, "iscrowd": 1, "attributes": {}, "segmentation": %s}]}""".formatted(square(0, 20)));
+        List<String> command = List.of(
+                "dataset",
+                "assemble",
+                path("labelme"),
+                path("voc"),
+                path("cvat"),
+                "--out",
+                path("dataset"),
+                "--set",
+                "assembly.valShare=0");
+
+        succeed(command.toArray(String[]::new));
+
+        assertThat(objects("dataset/train.json"))
+                .containsExactly("a [0,0] cat 1.0", "b [0,0] dog 1.0", "c [0,0] horse 1.0");
+        assertThat(out.toString()).contains("unless you pass --set assembly.format=crowds", "left out: 0 objects");
+        assertThat(run(Stream.concat(command.stream(), Stream.of("--set", "assembly.format=crowds"))
+                        .toArray(String[]::new)))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains("cvat: has no masks");
     }
 
     @Test

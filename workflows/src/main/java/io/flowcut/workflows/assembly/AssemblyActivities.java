@@ -5,6 +5,7 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
 import io.temporal.activity.ActivityMethod;
 import java.util.Comparator;
@@ -25,6 +26,7 @@ public interface AssemblyActivities {
      * @param dropped what the filters took
      * @param warnings what the user should know, at most a few lines
      * @param classes those of the label output, in the order of their numbers
+     * @param read what was read of an annotated dataset, on one line; empty for a label output
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record SegmentSelection(
@@ -33,8 +35,10 @@ public interface AssemblyActivities {
             ArtifactRef index,
             Dropped dropped,
             List<String> warnings,
-            List<String> classes) {
+            List<String> classes,
+            @Added String read) {
         public SegmentSelection {
+            read = read == null ? "" : read;
             warnings = List.copyOf(warnings);
             // Earlier releases wrote none.
             classes = classes == null ? List.of(ClassNames.NONE) : List.copyOf(classes);

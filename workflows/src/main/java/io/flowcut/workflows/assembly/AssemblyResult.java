@@ -14,11 +14,24 @@ import java.util.stream.Stream;
  * @param train what is to be trained on
  * @param val what is kept for validation
  * @param dropped what the filters took
+ * @param read what was read of each annotated dataset, a line for each
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record AssemblyResult(String digest, Split train, Split val, Dropped dropped, List<String> warnings) {
+public record AssemblyResult(
+        String digest,
+        Split train,
+        Split val,
+        Dropped dropped,
+        List<String> warnings,
+        @Added List<String> read) {
     public AssemblyResult {
         warnings = List.copyOf(warnings);
+        read = read == null ? List.of() : List.copyOf(read);
+    }
+
+    /** Of label outputs alone. */
+    public AssemblyResult(String digest, Split train, Split val, Dropped dropped, List<String> warnings) {
+        this(digest, train, val, dropped, warnings, List.of());
     }
 
     /**
@@ -90,10 +103,17 @@ public record AssemblyResult(String digest, Split train, Split val, Dropped drop
      * @param repeated in frames with the very masks of another frame
      * @param duplicates in frames that are taken from other labels of the same video
      * @param surplus in frames beyond {@code assembly.maxSegments}
+     * @param annotated of annotated datasets; {@code read} has the reasons
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    public record LeftOut(long score, long area, long outside, long repeated, long duplicates, long surplus) {
+    public record LeftOut(
+            long score, long area, long outside, long repeated, long duplicates, long surplus, long annotated) {
         public static final LeftOut DEFAULT = new LeftOut(0, 0, 0, 0, 0, 0);
+
+        /** Of a label output. */
+        public LeftOut(long score, long area, long outside, long repeated, long duplicates, long surplus) {
+            this(score, area, outside, repeated, duplicates, surplus, 0);
+        }
 
         /** Both together. */
         public LeftOut plus(LeftOut other) {
@@ -103,19 +123,21 @@ public record AssemblyResult(String digest, Split train, Split val, Dropped drop
                     outside + other.outside,
                     repeated + other.repeated,
                     duplicates + other.duplicates,
-                    surplus + other.surplus);
+                    surplus + other.surplus,
+                    annotated + other.annotated);
         }
 
         /** The number of objects, and their reasons. */
         public String text() {
-            long all = score + area + outside + repeated + duplicates + surplus;
+            long all = score + area + outside + repeated + duplicates + surplus + annotated;
             String reasons = Stream.of(
                             score + " below assembly.minScore",
                             area + " of a few pixels",
                             outside + " outside the labelled frames",
                             repeated + " in frames that repeat the masks of another",
                             duplicates + " in frames that are taken from other labels of the same video",
-                            surplus + " beyond assembly.maxSegments")
+                            surplus + " beyond assembly.maxSegments",
+                            annotated + " of annotated datasets")
                     .filter(reason -> !reason.startsWith("0"))
                     .collect(Collectors.joining(", "));
             return all + (all == 1 ? " object" : " objects") + (all == 0 ? "" : " (" + reasons + ")");

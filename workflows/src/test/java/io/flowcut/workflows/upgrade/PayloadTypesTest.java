@@ -56,6 +56,8 @@ public class PayloadTypesTest {
     private static final Set<String> IGNORABLE = Set.of(
             "DatasetRequest.newerVideos",
             // Counts for the summary.
+            "AssemblyResult.read",
+            "AssemblyActivities$SegmentSelection.read",
             "AssemblyResult$Dropped.partial",
             "AssemblyResult$Dropped.objects",
             // Only set for a video with prompts, whose request an older worker cannot read.
