@@ -2,22 +2,31 @@ package io.flowcut.workflows;
 
 import io.temporal.workflow.ContinueAsNewOptions;
 import io.temporal.workflow.Workflow;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** What a job remembers beside its request. */
 public final class Memos {
     /** A digest of the state that the job's input files had when it was submitted. */
     public static final String INPUTS = "inputs";
 
+    /** The same of the models that its settings name by their places. It stands apart, since earlier releases compare {@link #INPUTS}. */
+    public static final String MODELS = "models";
+
     /** Why a workflow waits for a newer worker; empty or missing while it does not. */
     public static final String WAITING = "waiting";
 
     private Memos() {}
 
-    /** Options that hand {@link #INPUTS} to the next run of this workflow; the service drops all memos otherwise. */
+    /** Options that hand {@link #INPUTS} and {@link #MODELS} to the next run of this workflow; the service drops all memos otherwise. */
     public static ContinueAsNewOptions carriedOver() {
         ContinueAsNewOptions.Builder options = ContinueAsNewOptions.newBuilder();
-        Object inputs = Workflow.getMemo(INPUTS, String.class);
-        return (inputs == null ? options : options.setMemo(Map.of(INPUTS, inputs))).build();
+        Map<String, Object> memos = new TreeMap<>();
+        for (String name : List.of(INPUTS, MODELS)) {
+            Optional.ofNullable(Workflow.getMemo(name, String.class)).ifPresent(state -> memos.put(name, state));
+        }
+        return (memos.isEmpty() ? options : options.setMemo(memos)).build();
     }
 }

@@ -4,6 +4,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.DetectorCard;
@@ -33,7 +34,7 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
     /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when there is no such model */
     public static DetectorModel find(String name, ModelRuntime runtime, TrainedModels trained) {
         if (trained.has(name)) {
-            return trained(name, trained);
+            return trained(name, trained.find(name));
         }
         Supplier<Model<Detector>> opening =
                 () -> Architectures.open(runtime, name, ModelCard.Kind.DETECTOR, Detector.class);
@@ -46,8 +47,8 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         }
     }
 
-    private static DetectorModel trained(String name, TrainedModels trained) {
-        InstanceModel.Summary summary = trained.summary(name);
+    private static DetectorModel trained(String name, TrainedModels.Found model) {
+        InstanceModel.Summary summary = model.summary();
         if (!summary.seesSingleFrames()) {
             throw new FlowCutException(
                     ErrorType.CONFIG,
@@ -58,7 +59,7 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         DetectorCard card = new DetectorCard(
                 summary.classes(), true, summary.finalMasks() ? CONFIDENT : PredictionConfig.DEFAULT.minScore(), 256);
         return new DetectorModel(
-                card, summary.digest() + " at full size, version 2", List.of(), () -> new Trained(trained.open(name)));
+                card, summary.digest() + " at full size, version 2", List.of(), () -> new Trained(model.open()));
     }
 
     private record Cached(Model<Detector> model) implements Detector {
@@ -73,17 +74,18 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         }
     }
 
-    private record Trained(InstanceModel model) implements Detector {
+    private record Trained(Lease<InstanceModel> lease) implements Detector {
         @Override
         public List<FrameObject> detect(RgbImage image) {
-            return model.detect(image, FLOOR).stream()
+            return lease.model().detect(image, FLOOR).stream()
                     .map(object ->
                             object.with(null, Objects.requireNonNullElse(object.category(), ClassNames.NONE), null))
                     .toList();
         }
 
-        /** The runtime unloads it. */
         @Override
-        public void close() {}
+        public void close() {
+            lease.close();
+        }
     }
 }

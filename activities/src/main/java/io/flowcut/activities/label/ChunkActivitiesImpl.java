@@ -7,6 +7,7 @@ import io.flowcut.activities.foreground.TokensStep;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.step.ActivityBoundary;
 import io.flowcut.activities.step.Records;
+import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.StepKey;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.Plan;
@@ -32,32 +33,34 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
 
     @Override
     public FlowDone estimateFlow(ChunkRequest chunk) {
+        return ActivityBoundary.call(progress -> estimateFlow(chunk, progress));
+    }
+
+    FlowDone estimateFlow(ChunkRequest chunk, StepProgress progress) {
         VideoInfo video = chunk.video();
         FrameRange frames = chunk.frames();
         Plan plan = chunk.config().plan();
-        return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = networks.keys(video, chunk.config(), Step.FLOW);
-            StepKey flow = keys.flow(frames);
-            FramePairing pairing = FramePairing.of(video, chunk.config());
-            Supplier<FlowStep> estimating = () -> new FlowStep(
-                    video,
-                    frames,
-                    pairing,
-                    host.videos().apply(video),
-                    () -> networks.flow(plan.flow(keys.proposer().traits())));
-            Supplier<CoarseFlow> reducing = () -> new CoarseFlow(Records.open(host.scratch(), flow), pairing);
-            Optional<ObjectnessNetwork> objectness =
-                    plan.usesObjectness() ? Optional.of(networks.objectness()) : Optional.empty();
-            Supplier<TokensStep> describing = () -> new TokensStep(
-                    video, frames, pairing, host.videos().apply(video), Records.open(host.scratch(), flow), objectness);
-            StepStats stats = host.runner().run(flow, frames, estimating, host.scratch(), progress);
-            StepStats coarse = host.runner().run(keys.coarseFlow(frames), frames, reducing, host.store(), progress);
-            StepStats tokens = host.runner().run(keys.tokens(frames), frames, describing, host.store(), progress);
-            return new FlowDone(
-                    stats.plus(StepStats.timed(stats.step(), coarse.seconds())).with(keys.models(Step.FLOW)),
-                    TaskQueues.scratch(host.scratch().id()),
-                    Optional.of(tokens));
-        });
+        ChunkKeys keys = networks.keys(video, chunk.config(), Step.FLOW);
+        StepKey flow = keys.flow(frames);
+        FramePairing pairing = FramePairing.of(video, chunk.config());
+        Supplier<FlowStep> estimating = () -> new FlowStep(
+                video,
+                frames,
+                pairing,
+                host.videos().apply(video),
+                () -> networks.flow(plan.flow(keys.proposer().traits())));
+        Supplier<CoarseFlow> reducing = () -> new CoarseFlow(Records.open(host.scratch(), flow), pairing);
+        Optional<ObjectnessNetwork> objectness =
+                plan.usesObjectness() ? Optional.of(networks.objectness()) : Optional.empty();
+        Supplier<TokensStep> describing = () -> new TokensStep(
+                video, frames, pairing, host.videos().apply(video), Records.open(host.scratch(), flow), objectness);
+        StepStats stats = host.runner().run(flow, frames, estimating, host.scratch(), progress);
+        StepStats coarse = host.runner().run(keys.coarseFlow(frames), frames, reducing, host.store(), progress);
+        StepStats tokens = host.runner().run(keys.tokens(frames), frames, describing, host.store(), progress);
+        return new FlowDone(
+                stats.plus(StepStats.timed(stats.step(), coarse.seconds())).with(keys.models(Step.FLOW)),
+                TaskQueues.scratch(host.scratch().id()),
+                Optional.of(tokens));
     }
 
     @Override
@@ -87,9 +90,11 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
     }
 
     private StepStats propose(Step step, ChunkRequest chunk) {
-        return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = networks.keys(chunk.video(), chunk.config(), step);
-            return keys.proposer().run(step, keys, chunk.frames(), host, progress);
-        });
+        return ActivityBoundary.call(progress -> propose(step, chunk, progress));
+    }
+
+    StepStats propose(Step step, ChunkRequest chunk, StepProgress progress) {
+        ChunkKeys keys = networks.keys(chunk.video(), chunk.config(), step);
+        return keys.proposer().run(step, keys, chunk.frames(), host, progress);
     }
 }

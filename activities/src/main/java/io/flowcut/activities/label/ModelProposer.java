@@ -4,6 +4,7 @@ import io.flowcut.activities.detection.DetectStep;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.prediction.PredictStep;
 import io.flowcut.activities.prediction.TrainedModels;
@@ -23,16 +24,20 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Proposes the instances that a model finds which FlowCut trained: in key frames, or else in all frames, for the CRF and SAM. */
-record ModelProposer(Plan plan, InstanceModel.Summary summary, TrainedModels trained) implements Proposer {
+record ModelProposer(Plan plan, TrainedModels.Found model) implements Proposer {
     /** Key frames a second, unless the settings name a rate. */
     private static final double RATE = 8;
+
+    private InstanceModel.Summary summary() {
+        return model.summary();
+    }
 
     private PredictionConfig config() {
         return plan.config().prediction();
     }
 
     private boolean inKeyFrames() {
-        return summary.seesSingleFrames() && (summary.finalMasks() || config().rate() > 0) && !plan.samTracks();
+        return summary().seesSingleFrames() && (summary().finalMasks() || config().rate() > 0) && !plan.samTracks();
     }
 
     private DetectorConfig keyFrames() {
@@ -43,17 +48,19 @@ record ModelProposer(Plan plan, InstanceModel.Summary summary, TrainedModels tra
     public Plan.Traits traits() {
         return inKeyFrames()
                 ? new Plan.Traits(true, true, 1, false, Plan.Output.KEY_FRAME_MASKS)
-                : PredictStep.traits(summary);
+                : PredictStep.traits(summary());
     }
 
     @Override
     public List<String> classes(ArtifactStore store) {
-        return summary.classes().equals(List.of(ClassNames.NONE)) ? List.of() : summary.classes();
+        return summary().classes().equals(List.of(ClassNames.NONE))
+                ? List.of()
+                : summary().classes();
     }
 
     @Override
     public StepKey key(ChunkKeys keys, FrameRange chunk) {
-        StepKey key = PredictStep.key(keys.video(), chunk, config(), summary.digest());
+        StepKey key = PredictStep.key(keys.video(), chunk, config(), summary().digest());
         return inKeyFrames()
                 ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "").hex())
                 : key;
@@ -63,15 +70,12 @@ record ModelProposer(Plan plan, InstanceModel.Summary summary, TrainedModels tra
     public StepStats run(Step step, ChunkKeys keys, FrameRange frames, Host host, StepProgress progress) {
         VideoInfo video = keys.video();
         if (inKeyFrames()) {
-            Supplier<DetectStep> detecting = () -> {
-                Detector detector = new KeyFrameModel(trained.open(config().model()), config().minScore());
-                return new DetectStep(
-                        video,
-                        keyFrames(),
-                        VideoIndex.seconds(video, host.store()),
-                        host.videos().apply(video),
-                        detector);
-            };
+            Supplier<DetectStep> detecting = () -> new DetectStep(
+                    video,
+                    keyFrames(),
+                    VideoIndex.seconds(video, host.store()),
+                    host.videos().apply(video),
+                    new KeyFrameModel(model.open(), config().minScore()));
             return host.runner().run(key(keys, frames), frames, detecting, host.store(), progress);
         }
         return host.runner()
@@ -79,22 +83,20 @@ record ModelProposer(Plan plan, InstanceModel.Summary summary, TrainedModels tra
                         key(keys, frames),
                         frames,
                         () -> PredictStep.of(
-                                trained.open(config().model()),
-                                video,
-                                config(),
-                                host.videos().apply(video)),
+                                model.open(), video, config(), host.videos().apply(video)),
                         host.store(),
                         progress);
     }
 
-    private record KeyFrameModel(InstanceModel model, double minScore) implements Detector {
+    private record KeyFrameModel(Lease<InstanceModel> lease, double minScore) implements Detector {
         @Override
         public List<FrameObject> detect(RgbImage image) {
-            return model.detect(image, minScore);
+            return lease.model().detect(image, minScore);
         }
 
-        /** The runtime unloads it. */
         @Override
-        public void close() {}
+        public void close() {
+            lease.close();
+        }
     }
 }

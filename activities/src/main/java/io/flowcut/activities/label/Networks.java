@@ -77,7 +77,7 @@ public record Networks(
                         config, DetectorModel.find(config.detector().model(), runtime, trained));
             case MODEL ->
                 new ModelProposer(
-                        config.plan(), trained.summary(config.prediction().model()), trained);
+                        config.plan(), trained.find(config.prediction().model()));
         };
     }
 

@@ -110,24 +110,25 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     @Override
     public ObjectsFound findObjects(ChunkRequest video) {
-        return ActivityBoundary.call(progress -> {
-            ChunkKeys keys = networks.keys(video.video().view(), video.config(), Step.OBJECTS);
-            Shots shots = new Shots(store, keys.shots());
-            StepStats stats = shots.find(keys.ofChunks(), progress);
-            if (video.config().plan().proposesInWholeVideo()) {
-                stats = keys.proposer()
-                        .run(Step.OBJECTS, keys, keys.wholeVideo(), host, progress)
-                        .plus(StepStats.timed(stats.step(), stats.seconds()));
-                Optional<Proposer> crowds = networks.crowds(video.config(), keys.proposer());
-                if (crowds.isPresent()) {
-                    stats = stats.plus(
-                            crowds.get().run(Step.OBJECTS, keys.of(crowds.get()), keys.wholeVideo(), host, progress));
-                }
+        return ActivityBoundary.call(progress -> findObjects(video, progress));
+    }
+
+    ObjectsFound findObjects(ChunkRequest video, StepProgress progress) {
+        ChunkKeys keys = networks.keys(video.video().view(), video.config(), Step.OBJECTS);
+        Shots shots = new Shots(store, keys.shots());
+        StepStats stats = shots.find(keys.ofChunks(), progress);
+        if (video.config().plan().proposesInWholeVideo()) {
+            stats = keys.proposer()
+                    .run(Step.OBJECTS, keys, keys.wholeVideo(), host, progress)
+                    .plus(StepStats.timed(stats.step(), stats.seconds()));
+            Optional<Proposer> crowds = networks.crowds(video.config(), keys.proposer());
+            if (crowds.isPresent()) {
+                stats = stats.plus(
+                        crowds.get().run(Step.OBJECTS, keys.of(crowds.get()), keys.wholeVideo(), host, progress));
             }
-            View view = View.of(video.video(), store);
-            return new ObjectsFound(
-                    shots.starts().stream().map(view::start).toList(), stats, hasPromptsToFollow(video));
-        });
+        }
+        View view = View.of(video.video(), store);
+        return new ObjectsFound(shots.starts().stream().map(view::start).toList(), stats, hasPromptsToFollow(video));
     }
 
     private boolean hasPromptsToFollow(ChunkRequest video) {
@@ -141,23 +142,25 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     @Override
     public StepStats refineMasks(ChunkRequest chunk) {
-        return ActivityBoundary.call(progress -> {
-            StepStats all = StepStats.timed(Step.CRF.label(), 0);
-            for (ChunkKeys keys : networks.keys(chunk.video(), chunk.config())) {
-                StepStats own = keys.within(chunk.frames()).stream()
-                        .filter(frames -> !isCloserLook(keys)
-                                || store.has(keys.proposals(frames).hex()))
-                        .map(frames -> keys.proposer().traits().keyFrames()
-                                ? segment(keys, frames, progress)
-                                : keys.samTracks()
-                                        ? outline(chunk, keys, progress)
-                                        : refine(chunk.video(), frames, keys, progress))
-                        .reduce(StepStats.timed(all.step(), 0), StepStats::plus);
-                // Each frame counts once, however many proposers it has.
-                all = own.plus(StepStats.timed(all.step(), all.seconds()).with(all.models()));
-            }
-            return all;
-        });
+        return ActivityBoundary.call(progress -> refineMasks(chunk, progress));
+    }
+
+    StepStats refineMasks(ChunkRequest chunk, StepProgress progress) {
+        StepStats all = StepStats.timed(Step.CRF.label(), 0);
+        for (ChunkKeys keys : networks.keys(chunk.video(), chunk.config())) {
+            StepStats own = keys.within(chunk.frames()).stream()
+                    .filter(frames -> !isCloserLook(keys)
+                            || store.has(keys.proposals(frames).hex()))
+                    .map(frames -> keys.proposer().traits().keyFrames()
+                            ? segment(keys, frames, progress)
+                            : keys.samTracks()
+                                    ? outline(chunk, keys, progress)
+                                    : refine(chunk.video(), frames, keys, progress))
+                    .reduce(StepStats.timed(all.step(), 0), StepStats::plus);
+            // Each frame counts once, however many proposers it has.
+            all = own.plus(StepStats.timed(all.step(), all.seconds()).with(all.models()));
+        }
+        return all;
     }
 
     private StepStats segment(ChunkKeys keys, FrameRange frames, StepProgress progress) {
@@ -224,11 +227,13 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     @Override
     public MatchingResult matchMasks(ChunkRequest video) {
-        return ActivityBoundary.call(progress -> {
-            List<ChunkKeys> all = networks.keys(video.video().view(), video.config());
-            all.stream().filter(VideoActivitiesImpl::isCloserLook).forEach(keys -> complete(keys, progress));
-            return new ProposerMatching(store, video.video(), progress).process(all);
-        });
+        return ActivityBoundary.call(progress -> matchMasks(video, progress));
+    }
+
+    MatchingResult matchMasks(ChunkRequest video, StepProgress progress) {
+        List<ChunkKeys> all = networks.keys(video.video().view(), video.config());
+        all.stream().filter(VideoActivitiesImpl::isCloserLook).forEach(keys -> complete(keys, progress));
+        return new ProposerMatching(store, video.video(), progress).process(all);
     }
 
     private static boolean isCloserLook(ChunkKeys keys) {

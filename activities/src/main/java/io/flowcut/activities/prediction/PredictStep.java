@@ -1,6 +1,7 @@
 package io.flowcut.activities.prediction;
 
 import io.flowcut.activities.mask.ProposalCodec;
+import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.InstanceModel.Predictor;
 import io.flowcut.activities.step.FrameStep;
@@ -16,19 +17,20 @@ import java.util.List;
 /**
  * The objects of each frame by a trained model.
  *
- * @param source closed with this
+ * @param source closed with this, as is the lease
  * @param batch frames that pass through the model at a time
  */
-public record PredictStep<I>(InstanceModel model, Predictor<I> predictor, FrameSource source, int batch)
+public record PredictStep<I>(Lease<InstanceModel> lease, Predictor<I> predictor, FrameSource source, int batch)
         implements FrameStep<I> {
 
     /** To be raised whenever the same model and frames give other objects. */
     private static final int VERSION = 7;
 
-    public static PredictStep<?> of(InstanceModel model, VideoInfo video, PredictionConfig config, FrameSource source) {
+    public static PredictStep<?> of(
+            Lease<InstanceModel> lease, VideoInfo video, PredictionConfig config, FrameSource source) {
         return new PredictStep<>(
-                model,
-                model.predictor(WorkingFrames.of(video), source::read, config.minScore()),
+                lease,
+                lease.model().predictor(WorkingFrames.of(video), source::read, config.minScore()),
                 source,
                 config.batch());
     }
@@ -60,7 +62,8 @@ public record PredictStep<I>(InstanceModel model, Predictor<I> predictor, FrameS
     @Override
     public List<byte[]> compute(List<I> inputs) {
         return predictor.predict(inputs).stream()
-                .map(objects -> ProposalCodec.encode(model.width(), model.height(), objects))
+                .map(objects -> ProposalCodec.encode(
+                        lease.model().width(), lease.model().height(), objects))
                 .toList();
     }
 
@@ -72,7 +75,7 @@ public record PredictStep<I>(InstanceModel model, Predictor<I> predictor, FrameS
     /** A model that sees clips takes the device, or all cores. */
     @Override
     public boolean sideBySide() {
-        return model.summary().seesSingleFrames();
+        return lease.model().summary().seesSingleFrames();
     }
 
     @Override
@@ -82,7 +85,9 @@ public record PredictStep<I>(InstanceModel model, Predictor<I> predictor, FrameS
 
     @Override
     public void close() {
-        predictor.close();
-        source.close();
+        try (lease;
+                source) {
+            predictor.close();
+        }
     }
 }

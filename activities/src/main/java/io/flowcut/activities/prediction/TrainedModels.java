@@ -1,6 +1,9 @@
 package io.flowcut.activities.prediction;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.InstanceModel.Summary;
@@ -15,20 +18,26 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the models that {@code flowcut train} wrote, in folders, the model cache and S3, for the runtime to run. Thread-safe. */
+/**
+ * Finds the models that {@code flowcut train} wrote, in folders, the model cache and S3, for the runtime to run. A name may stand for
+ * another model at any time, so its files are looked at whenever it is asked for. Thread-safe.
+ */
 public final class TrainedModels {
     private final ModelRuntime runtime;
     private final List<Trainable> architectures;
     private final ObjectnessNetwork objectness;
     private final FileSystem files;
-    private final Map<String, InstanceModel> loaded = new HashMap<>();
 
     /** By the state of a model's files. Every activity asks, also on workers that never load the model. */
-    private final Map<List<FileSystem.Entry>, Summary> summaries = new HashMap<>();
+    private final Cache<List<FileSystem.Entry>, Summary> summaries =
+            Caffeine.newBuilder().maximumSize(1000).build();
 
     /**
      * @param runtime unloads the models when it is closed
@@ -43,38 +52,63 @@ public final class TrainedModels {
     }
 
     /**
-     * A model, loaded when it is first asked for.
+     * The model that a name stands for now, which is not loaded for that.
      *
      * @param name as {@code prediction.model} says
-     * @throws FlowCutException of type MissingModel when there is none, or it cannot be loaded
+     * @throws FlowCutException of type MissingModel when there is none
      */
-    public synchronized InstanceModel open(String name) {
-        return loaded.computeIfAbsent(name, this::load);
+    public Found find(String name) {
+        List<FileSystem.Entry> state = files(name, place(name));
+        Summary summary = summaries.get(state, any -> read(name, state, folder -> summary(name, folder), none -> {}));
+        return new Found(summary, () -> runtime.trained(summary.digest(), () -> load(name, state, summary)));
     }
 
-    private InstanceModel load(String name) {
-        try (WorkFolder work = new WorkFolder()) {
-            // The weights are in memory afterwards.
-            Path folder = folder(name, work.path());
-            return architecture(Location.of(folder)).open(name, folder, summary(name, folder), runtime, objectness);
+    /** A model as it was found. A step takes its key and its network from the same one, so that they cannot differ. */
+    public record Found(Summary summary, Supplier<Lease<InstanceModel>> leases) {
+        /**
+         * Loads it, unless it is loaded.
+         *
+         * @throws FlowCutException of type MissingModel when it cannot be loaded; Storage when it has been replaced, so that the next
+         *     attempt finds its successor
+         */
+        public Lease<InstanceModel> open() {
+            return leases.get();
         }
+    }
+
+    private InstanceModel load(String name, List<FileSystem.Entry> state, Summary summary) {
+        return read(
+                name,
+                state,
+                folder -> architecture(Location.of(folder)).open(name, folder, summary, runtime, objectness),
+                InstanceModel::close);
     }
 
     /**
-     * What is known of a model, which need not be loaded for that.
+     * Reads files that must be in the given state.
      *
-     * @throws FlowCutException of type MissingModel when there is none
+     * @param discard gets what was read of other ones
      */
-    public synchronized Summary summary(String name) {
-        InstanceModel known = loaded.get(name);
-        if (known != null) {
-            return known.summary();
+    private <T> T read(String name, List<FileSystem.Entry> state, Function<Path, T> reader, Consumer<T> discard) {
+        T result;
+        try (WorkFolder work = new WorkFolder()) {
+            result = reader.apply(folder(name, work.path()));
+        } catch (FlowCutException e) {
+            throw isUnchanged(state) ? e : replaced(name, e);
         }
-        return summaries.computeIfAbsent(files(name, place(name)), any -> {
-            try (WorkFolder work = new WorkFolder()) {
-                return summary(name, folder(name, work.path()));
-            }
-        });
+        if (!isUnchanged(state)) {
+            discard.accept(result);
+            throw replaced(name, null);
+        }
+        return result;
+    }
+
+    private boolean isUnchanged(List<FileSystem.Entry> state) {
+        return state.stream().allMatch(file -> files.stat(file.location()).equals(Optional.of(file)));
+    }
+
+    private static FlowCutException replaced(String name, @Nullable Throwable cause) {
+        return FlowCutException.storage(name, "the model was replaced while it was read", cause);
     }
 
     /** Whether a name is that of a model which FlowCut trained. */

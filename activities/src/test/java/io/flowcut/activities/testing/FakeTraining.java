@@ -8,6 +8,7 @@ import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainingData;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * A training without a network: its weights are a chain of numbers, each step of which depends on the clips that it saw,
@@ -41,6 +43,9 @@ public final class FakeTraining implements TrainingBackend {
 
     /** Milliseconds that a step takes. */
     public volatile long stepMillis;
+
+    /** The digest of the weights to start from. */
+    public volatile Supplier<Optional<String>> weights = Optional::empty;
 
     private volatile Optional<ArtifactStore> store = Optional.empty();
 
@@ -77,6 +82,11 @@ public final class FakeTraining implements TrainingBackend {
                 // Nothing is open.
             }
         };
+    }
+
+    @Override
+    public Optional<String> digestOfWeights(NetworkConfig network) {
+        return weights.get();
     }
 
     @Override

@@ -9,8 +9,10 @@ import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.TrainingRequest;
@@ -19,15 +21,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * What a job's id does not say: a digest of the state of its input files, and of the name that a model is registered under. The
+ * What a job's id does not say: digests of the state of its input files and models, and of the name that a model is registered under. The
  * id names places, and other content may lie there by the time the job is submitted again. Files are looked at, not read.
  */
 final class InputState {
@@ -43,16 +47,40 @@ final class InputState {
         this.storage = storage;
     }
 
-    /** The digest for the request of a labelling, an assembly or a training. */
-    static String of(Object request, Storage storage) {
+    /** The digests for the request of a labelling, an assembly or a training, by the names of their memos. */
+    static Map<String, String> of(Object request, Storage storage) {
+        return Map.of(
+                Memos.INPUTS, digest(storage, state -> state.addInputs(request)),
+                Memos.MODELS, digest(storage, state -> state.addModels(request)));
+    }
+
+    private static String digest(Storage storage, Consumer<InputState> add) {
         InputState state = new InputState(storage);
         try {
-            state.addInputs(request);
+            add.accept(state);
             state.collect();
             return state.digest.hex();
         } finally {
             state.threads.shutdownNow();
         }
+    }
+
+    private void addModels(Object request) {
+        List<String> models = List.of();
+        if (request instanceof DatasetRequest labelling) {
+            PipelineConfig config = labelling.config();
+            models = List.of(
+                    config.prediction().model(),
+                    config.detector().model(),
+                    config.outline().model(),
+                    config.classes().model(),
+                    config.features().model(),
+                    config.flow().model());
+        } else if (request instanceof TrainingRequest training) {
+            models = List.of(training.config().network().weights());
+        }
+        // A name without a slash is one in the model cache of the workers, which cannot be seen from here.
+        models.stream().filter(name -> name.contains("/")).map(Location::of).forEach(this::add);
     }
 
     private void addInputs(Object request) {

@@ -2,7 +2,6 @@ package io.flowcut.worker.run;
 
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.Markdown;
-import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.SelfTrainRequest;
@@ -87,7 +86,7 @@ public final class Jobs {
      */
     public Submitted submit(Job.Submission<?> submission, Storage storage, Priority order, boolean again) {
         String id = submission.id();
-        String inputs = InputState.of(submission.request(), storage);
+        Map<String, String> inputs = InputState.of(submission.request(), storage);
         Submitted state = start(submission, inputs, order, again);
         if (state == Submitted.STARTED || hasInputs(id, inputs)) {
             return state;
@@ -106,10 +105,13 @@ public final class Jobs {
     }
 
     /** Whether a job was submitted with its inputs in this state. Earlier releases did not record it, and are believed. */
-    private boolean hasInputs(String id, String inputs) {
+    private boolean hasInputs(String id, Map<String, String> inputs) {
         try {
-            Object recorded = describe(id).getMemo(Memos.INPUTS, String.class);
-            return recorded == null || recorded.equals(inputs);
+            WorkflowExecutionDescription job = describe(id);
+            return inputs.entrySet().stream().allMatch(state -> {
+                Object recorded = job.getMemo(state.getKey(), String.class);
+                return recorded == null || recorded.equals(state.getValue());
+            });
         } catch (DataConverterException e) {
             throw new FlowCutException(
                     ErrorType.CONFIG,
@@ -137,10 +139,10 @@ public final class Jobs {
         }
     }
 
-    private Submitted start(Job.Submission<?> submission, String inputs, Priority order, boolean again) {
+    private Submitted start(Job.Submission<?> submission, Map<String, String> inputs, Priority order, boolean again) {
         String id = submission.id();
         Map<String, Object> memo = new HashMap<>(submission.memo());
-        memo.put(Memos.INPUTS, inputs);
+        memo.putAll(inputs);
         WorkflowOptions options = described(submission.request())
                 .setTaskQueue(TaskQueues.CPU)
                 .setWorkflowId(id)

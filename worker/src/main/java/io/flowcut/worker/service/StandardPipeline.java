@@ -11,7 +11,6 @@ import io.flowcut.activities.label.Networks;
 import io.flowcut.activities.label.VideoActivitiesImpl;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.encoder.Encoder;
-import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.ShippedEncoder;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Model;
@@ -84,8 +83,8 @@ public class StandardPipeline implements Pipeline {
     }
 
     /** What trains models and judges them. */
-    protected TrainingBackend trainingBackend(Storage storage, ModelsConfig config, ObjectnessNetwork objectness) {
-        return new StandardTraining(storage, config, objectness);
+    protected TrainingBackend trainingBackend(Storage storage, ModelsConfig config, Networks networks, Host host) {
+        return new StandardTraining(storage, config, networks, host);
     }
 
     @Override
@@ -103,8 +102,11 @@ public class StandardPipeline implements Pipeline {
                 Runtime.getRuntime().availableProcessors(), config.worker().memoryBytes());
         Function<ClassesConfig, Encoder> encoders = encoders(runtime);
         SharedDecoders decoders = new SharedDecoders(DECODED_FRAMES, SPARE_PIXELS);
-        List<Object> activities = new ArrayList<>(activities(storage, networks, encoders, workers, decoders));
-        activities.addAll(trainingActivities(storage, trainingBackend(storage, models, networks.objectness())));
+        Function<VideoInfo, FrameSource> videos =
+                new RecentFrames(video -> WorkingFrames.open(video, storage, decoders), RECENT_FRAMES)::open;
+        Host host = new Host(storage.artifacts(), storage.scratch(), new FrameRunner(workers), videos);
+        List<Object> activities = new ArrayList<>(activities(storage, networks, encoders, host));
+        activities.addAll(trainingActivities(storage, trainingBackend(storage, models, networks, host)));
         Consumer<PipelineConfig> check = run -> {
             checkModels(run, networks);
             if (run.plan().steps().contains(Plan.Step.CLASSES)) {
@@ -173,22 +175,13 @@ public class StandardPipeline implements Pipeline {
     }
 
     private static List<Object> activities(
-            Storage storage,
-            Networks networks,
-            Function<ClassesConfig, Encoder> encoders,
-            FrameWorkers workers,
-            SharedDecoders decoders) {
+            Storage storage, Networks networks, Function<ClassesConfig, Encoder> encoders, Host host) {
         ArtifactStore store = storage.artifacts();
-
-        Function<VideoInfo, FrameSource> videos =
-                new RecentFrames(video -> WorkingFrames.open(video, storage, decoders), RECENT_FRAMES)::open;
-
-        Host host = new Host(store, storage.scratch(), new FrameRunner(workers), videos);
         return List.of(
                 new ChunkActivitiesImpl(host, networks),
                 new VideoActivitiesImpl(new VideoProber(storage), host, networks),
-                new ClassActivitiesImpl(store, videos, encoders),
-                new DatasetActivitiesImpl(store, FrameNames.fromSource(videos), storage.files()),
+                new ClassActivitiesImpl(store, host.videos(), encoders),
+                new DatasetActivitiesImpl(store, FrameNames.fromSource(host.videos()), storage.files()),
                 new AssemblyActivitiesImpl(storage));
     }
 

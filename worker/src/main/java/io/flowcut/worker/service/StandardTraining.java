@@ -1,15 +1,19 @@
 package io.flowcut.worker.service;
 
 import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.label.Host;
+import io.flowcut.activities.label.Networks;
+import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.models.Architectures;
-import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Devices;
 import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
+import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.prediction.TrainedModels;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.AssembledDataset;
@@ -23,8 +27,10 @@ import io.flowcut.activities.training.rounds.ValidationSamples;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.training.session.DjlTrainingSession;
 import io.flowcut.activities.training.session.TrainingSession;
+import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.ModelsConfig;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
@@ -32,7 +38,6 @@ import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Training as this program has it: assembled datasets, and the video mask model by DJL's PyTorch engine. */
 final class StandardTraining implements TrainingBackend {
@@ -46,12 +51,14 @@ final class StandardTraining implements TrainingBackend {
 
     private final Storage storage;
     private final ModelsConfig models;
-    private final ObjectnessNetwork objectness;
+    private final Networks shipped;
+    private final Host host;
     private final Engines engines;
 
     /** @param models where weights to start from lie, and how many threads a network may use */
-    StandardTraining(Storage storage, ModelsConfig models, ObjectnessNetwork objectness) {
-        this.objectness = objectness;
+    StandardTraining(Storage storage, ModelsConfig models, Networks shipped, Host host) {
+        this.shipped = shipped;
+        this.host = host;
         this.storage = storage;
         this.models = models;
         engines = new Engines(models.threads());
@@ -59,18 +66,28 @@ final class StandardTraining implements TrainingBackend {
 
     @Override
     public ClipSource clips(String dataset, TrainingConfig config) {
-        return DatasetClips.open(dataset, config, storage, objectness);
+        return DatasetClips.open(dataset, config, storage, shipped.objectness());
     }
 
     @Override
     public TrainingSession session(TrainingConfig config, ClipSource clips) {
         ComputeDevice device = device(config);
-        Learner learner = Architectures.TRAINABLE.stream()
-                .filter(one -> one.trains(config.network()))
-                .findFirst()
-                .orElseThrow()
-                .learner(config, clips, runtime(config), storage.scratch());
+        Learner learner = architecture(config.network()).learner(config, clips, runtime(config), storage.scratch());
         return DjlTrainingSession.open(engines, config.loop(), learner, device);
+    }
+
+    private static Trainable architecture(NetworkConfig network) {
+        return Architectures.TRAINABLE.stream()
+                .filter(one -> one.trains(network))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Override
+    public Optional<String> digestOfWeights(NetworkConfig network) {
+        return Optional.of(network.weights())
+                .filter(weights -> !weights.isEmpty())
+                .map(weights -> architecture(network).digestOfWeights(weights, models.open()));
     }
 
     private ModelRuntime runtime(TrainingConfig config) {
@@ -83,48 +100,53 @@ final class StandardTraining implements TrainingBackend {
 
     @Override
     public Validation validate(Path model, String dataset, TrainingConfig config, Runnable alive) {
-        return withModel(model, config, shared -> {
-            try (AssembledDataset data = AssembledDataset.open(dataset, storage)) {
-                ValidationSamples samples =
-                        new ValidationSamples(new LabelledVideos(storage), PredictionConfig.DEFAULT.minScore());
-                Validation figures = new SegmentValidation(data, storage, VALIDATION_SEGMENTS)
-                        .process(shared, VALIDATION_SCORE, samples, alive);
-                ArtifactRef sheet = storage.artifacts().put("image/png", samples.png());
-                return new Validation(0, 0, figures.ap50(), figures.ap(), figures.segments(), Optional.of(sheet));
-            }
-        });
+        try (ModelRuntime runtime = runtime(config);
+                Lease<InstanceModel> loaded =
+                        networks(runtime).trained().find(model.toString()).open();
+                AssembledDataset data = AssembledDataset.open(dataset, storage)) {
+            ValidationSamples samples =
+                    new ValidationSamples(new LabelledVideos(storage), PredictionConfig.DEFAULT.minScore());
+            Validation figures = new SegmentValidation(data, storage, VALIDATION_SEGMENTS)
+                    .process(loaded.model(), VALIDATION_SCORE, samples, alive);
+            ArtifactRef sheet = storage.artifacts().put("image/png", samples.png());
+            return new Validation(0, 0, figures.ap50(), figures.ap(), figures.segments(), Optional.of(sheet));
+        }
     }
 
     @Override
     public TrainingData nextLabels(
             Path model, TrainingData dataset, TrainingConfig config, String output, Runnable alive) {
-        return withModel(model, config, shared -> {
-            try (AssembledDataset data = AssembledDataset.open(dataset.uri(), storage)) {
-                LabelSelector selector = new LabelSelector(shared, storage, PredictionConfig.DEFAULT, config.rounds());
-                RoundDataset written = new NextLabels(storage.artifacts())
-                        .write(data, selector, new OutputFolder(storage.files(), output), alive);
-                if (!written.written()) {
-                    throw FlowCutException.badInput(
-                            dataset.uri(),
-                            "no prediction becomes a label: " + written.unsure()
-                                    + " tracks are below rounds.minConfidence, " + written.disagreeing()
-                                    + " agree too little with the labels");
-                }
-                return new TrainingData(
-                        output,
-                        written.digest(),
-                        dataset.name(),
-                        written.segments(),
-                        dataset.validationSegments(),
-                        dataset.validationDigest());
+        try (ModelRuntime runtime = runtime(config);
+                AssembledDataset data = AssembledDataset.open(dataset.uri(), storage)) {
+            PredictionConfig defaults = PredictionConfig.DEFAULT;
+            VideoPredictor predictor = new VideoPredictor(
+                    host,
+                    networks(runtime),
+                    new VideoProber(storage),
+                    new PredictionConfig(model.toString(), defaults.batch(), defaults.minScore()));
+            LabelSelector selector = new LabelSelector(predictor, storage, config.rounds());
+            RoundDataset written =
+                    new NextLabels(storage).write(data, selector, new OutputFolder(storage.files(), output), alive);
+            if (!written.written()) {
+                throw FlowCutException.badInput(
+                        dataset.uri(),
+                        "no prediction becomes a label: " + written.unsure()
+                                + " tracks are below rounds.minConfidence");
             }
-        });
+            return new TrainingData(
+                    output,
+                    written.digest(),
+                    dataset.name(),
+                    written.segments(),
+                    dataset.validationSegments(),
+                    dataset.validationDigest());
+        }
     }
 
-    private <T> T withModel(Path folder, TrainingConfig config, Function<InstanceModel, T> work) {
-        try (ModelRuntime runtime = runtime(config)) {
-            TrainedModels loaded = new TrainedModels(runtime, Architectures.TRAINABLE, objectness, storage.files());
-            return work.apply(loaded.open(folder.toString()));
-        }
+    /** The worker's networks, but trained models run on the device of the training. */
+    private Networks networks(ModelRuntime runtime) {
+        TrainedModels trained =
+                new TrainedModels(runtime, Architectures.TRAINABLE, shipped.objectness(), storage.files());
+        return new Networks(runtime, shipped.objectness(), shipped.fusion(), shipped.instances(), trained);
     }
 }

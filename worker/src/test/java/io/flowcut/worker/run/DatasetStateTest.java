@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +27,7 @@ class DatasetStateTest {
         AssemblyRequest request = new AssemblyRequest(
                 "set", List.of(folder.resolve(named).toUri().toString()), AssemblyConfig.DEFAULT, "out");
         try (Storage storage = Storage.local(new FileArtifactStore(folder.resolve("store")))) {
-            String before = InputState.of(request, storage);
+            Map<String, String> before = InputState.of(request, storage);
             assertThat(InputState.of(request, storage)).isEqualTo(before);
 
             Files.writeString(folder.resolve(changed), "afterwards");

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class InputStateTest {
     @TempDir
     Path folder;
 
-    private String state(Object request) {
+    private Map<String, String> state(Object request) {
         StorageOptions options = new StorageOptions(
                 folder.resolve("store").toString(), "", "", false, "", 0, folder.resolve("scratch"), 0, Set.of());
         try (Storage storage = new Storage(options)) {
@@ -45,7 +46,7 @@ class InputStateTest {
         AssemblyRequest request =
                 new AssemblyRequest("a", List.of(folder.toUri().toString()), AssemblyConfig.DEFAULT, "file:/out/");
         Files.writeString(folder.resolve("segments.json"), "monday");
-        String before = state(request);
+        Map<String, String> before = state(request);
         Files.writeString(folder.resolve("report.html"), "no input");
         assertThat(state(request)).isEqualTo(before);
 
@@ -56,7 +57,7 @@ class InputStateTest {
     @Test
     void aTrainingIsAnotherOneWithAnotherDatasetAtTheSamePlaceOrAnotherRegisteredName() throws IOException {
         Files.writeString(folder.resolve("dataset.json"), "monday");
-        String before = state(training("one"));
+        Map<String, String> before = state(training("one"));
         assertThat(state(training("one"))).isEqualTo(before);
         assertThat(state(training("two"))).isNotEqualTo(before);
 

@@ -1,6 +1,7 @@
 package io.flowcut.worker.training;
 
-import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.label.Host;
+import io.flowcut.activities.label.Networks;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.FakeTraining;
 import io.flowcut.activities.training.run.TrainingBackend;
@@ -26,7 +27,7 @@ final class TrainingProgram {
         return new StandardPipeline(environment) {
             @Override
             protected TrainingBackend trainingBackend(
-                    Storage storage, ModelsConfig config, ObjectnessNetwork objectness) {
+                    Storage storage, ModelsConfig config, Networks networks, Host host) {
                 return training.storing(storage.artifacts());
             }
         };

@@ -180,6 +180,12 @@ public record FootageConfig(
                 first + "f", after + "f", fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle);
     }
 
+    /** The same at so many frames a second. */
+    public FootageConfig at(double rate) {
+        return new FootageConfig(
+                start, end, rate, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle);
+    }
+
     public FootageConfig withoutToneMap() {
         return new FootageConfig(
                 start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, false, skipIdle);

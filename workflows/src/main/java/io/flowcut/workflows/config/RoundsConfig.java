@@ -7,7 +7,7 @@ import io.flowcut.workflows.upgrade.Strict;
 /**
  * Self-training: predictions of a trained model become the labels that the next one is trained on.
  *
- * @param minAgreement IoU with the labels that a predicted track must reach where there are labels; 0 = none
+ * @param minAgreement not used any more; it stays because it is part of job ids, and workers of earlier releases read it
  */
 @Section("rounds")
 public record RoundsConfig(

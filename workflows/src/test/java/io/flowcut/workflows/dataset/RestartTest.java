@@ -132,7 +132,7 @@ class RestartTest {
                         WorkflowOptions.newBuilder()
                                 .setTaskQueue(TaskQueues.CPU)
                                 .setWorkflowId("labels")
-                                .setMemo(Map.of(Memos.INPUTS, "monday"))
+                                .setMemo(Map.of(Memos.INPUTS, "monday", Memos.MODELS, "first"))
                                 .build());
         steps.behave(call -> {
             if (steps.calls("probe").size() == 1 && call.step().equals("probe")) {
@@ -150,5 +150,8 @@ class RestartTest {
         Object inputs =
                 workers.client().newUntypedWorkflowStub("labels").describe().getMemo(Memos.INPUTS, String.class);
         assertThat(inputs).isEqualTo("monday");
+        Object models =
+                workers.client().newUntypedWorkflowStub("labels").describe().getMemo(Memos.MODELS, String.class);
+        assertThat(models).isEqualTo("first");
     }
 }

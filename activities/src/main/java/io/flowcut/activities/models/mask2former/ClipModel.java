@@ -37,6 +37,11 @@ record ClipModel(
                 .toList();
     }
 
+    @Override
+    public void close() {
+        network.close();
+    }
+
     /** The objects that are seen in a frame of a clip, with their identities in that clip. */
     static List<FrameObject> inFrame(List<ClipObject> objects, int frame, int width, int height) {
         return IntStream.range(0, objects.size())

@@ -12,11 +12,13 @@ import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.storage.Scratch;
+import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,6 +62,16 @@ public final class Mask2Former implements Trainable {
             throw new FlowCutException(ErrorType.MISSING_MODEL, "network.weights: " + name + ": no file " + file);
         }
         return Optional.of(file);
+    }
+
+    @Override
+    public String digestOfWeights(String weights, ModelCache cache) {
+        try {
+            return Sha256.of(backbone(weights, cache).orElseThrow());
+        } catch (IOException e) {
+            throw new FlowCutException(
+                    ErrorType.MISSING_MODEL, "network.weights: " + weights + ": cannot be read: " + e.getMessage(), e);
+        }
     }
 
     static ModelDescription describe(NetworkConfig network, int clipFrames, long step, int seed) {

@@ -16,14 +16,13 @@ public final class Model<N extends AutoCloseable> implements AutoCloseable {
     private final ModelFolder folder;
     private final Network<N> network;
     private final int threads;
-    private final Runnable release;
-    private boolean closed;
+    private final Lease<Network<N>> lease;
 
-    Model(ModelFolder folder, Network<N> network, int threads, Runnable release) {
+    Model(ModelFolder folder, Lease<Network<N>> lease, int threads) {
         this.folder = folder;
-        this.network = network;
+        network = lease.model();
         this.threads = threads;
-        this.release = release;
+        this.lease = lease;
     }
 
     public ModelCard card() {
@@ -77,9 +76,6 @@ public final class Model<N extends AutoCloseable> implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
-            release.run();
-        }
+        lease.close();
     }
 }

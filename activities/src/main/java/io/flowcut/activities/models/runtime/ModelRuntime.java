@@ -6,11 +6,11 @@ import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,11 +23,18 @@ public final class ModelRuntime implements AutoCloseable {
     /** As the number of calls at once, for ONNX: each call keeps to one core, so none waits, and results do not depend on the cores. */
     public static final int ONE_CALL_A_CORE = 0;
 
+    /** How long a model stays loaded that no step uses. */
+    private static final Duration UNUSED = Duration.ofMinutes(30);
+
     private final ModelCache cache;
     private final Engines engines;
     private final Devices devices;
-    private final List<Network<?>> resident = new ArrayList<>();
-    private final Map<ModelFolder, Shared> cached = new HashMap<>();
+    private final Queue<Network<?>> resident = new ConcurrentLinkedQueue<>();
+    private final Map<ModelCard.Kind, SharedModels> cached = new ConcurrentHashMap<>();
+
+    /** They are small, and two jobs with models of their own may take turns on a worker. */
+    private final SharedModels trained = new SharedModels(1, UNUSED);
+
     /**
      * The threads that large networks run on, by the number of calls at once. Most take the single one: an engine splits the work of a
      * call among its own threads, one a core, so a second call beside it would only make both wait, and every thread that calls an engine
@@ -44,15 +51,6 @@ public final class ModelRuntime implements AutoCloseable {
         Thread thread = new Thread(work, "flowcut-inference");
         thread.setDaemon(true);
         return thread;
-    }
-
-    private static final class Shared {
-        final Network<?> network;
-        int users;
-
-        Shared(Network<?> network) {
-            this.network = network;
-        }
     }
 
     /**
@@ -94,11 +92,22 @@ public final class ModelRuntime implements AutoCloseable {
             return loader.apply(folder, placement);
         };
 
-        Shared shared = acquire(
-                folder, () -> create(folder.path().toString(), folder.engine().djlName(), checked, callsAtOnce));
-        @SuppressWarnings("unchecked") // A folder has one loader.
-        Network<N> network = (Network<N>) shared.network;
-        return new Model<>(folder, network, engines.threads(), () -> release(shared));
+        // The card in the folder has the digest of the weights.
+        Lease<Network<N>> network = cached.computeIfAbsent(folder.card().kind(), kind -> new SharedModels(0, UNUSED))
+                .lease(
+                        folder,
+                        () -> create(folder.path().toString(), folder.engine().djlName(), checked, callsAtOnce));
+        return new Model<>(folder, network, engines.threads());
+    }
+
+    /**
+     * A model that FlowCut trained, for one activity.
+     *
+     * @param digest of its files
+     * @param load called unless a model of this digest is loaded
+     */
+    public <M extends AutoCloseable> Lease<M> trained(String digest, Supplier<M> load) {
+        return trained.lease(digest, load);
     }
 
     /**
@@ -148,7 +157,8 @@ public final class ModelRuntime implements AutoCloseable {
         return new Placement(engines, engine, devices.of(engine), threads);
     }
 
-    private synchronized <N extends AutoCloseable> Network<N> keep(Network<N> network) {
+    private <N extends AutoCloseable> Network<N> keep(Network<N> network) {
+        resident.removeIf(Network::isClosed);
         resident.add(network);
         return network;
     }
@@ -178,30 +188,11 @@ public final class ModelRuntime implements AutoCloseable {
         return devices.of(engine) + ", " + engine + " " + engines.version(engine);
     }
 
-    private synchronized Shared acquire(ModelFolder folder, Supplier<Network<?>> network) {
-        if (!cached.containsKey(folder)) {
-            cached.entrySet().removeIf(other -> {
-                boolean idle = other.getValue().users == 0
-                        && other.getKey().card().kind() == folder.card().kind();
-                if (idle) {
-                    other.getValue().network.close();
-                }
-                return idle;
-            });
-        }
-        Shared shared = cached.computeIfAbsent(folder, key -> new Shared(network.get()));
-        shared.users++;
-        return shared;
-    }
-
-    private synchronized void release(Shared shared) {
-        shared.users--;
-    }
-
     /** Unloads all networks. */
     @Override
-    public synchronized void close() {
-        cached.values().forEach(shared -> shared.network.close());
+    public void close() {
+        cached.values().forEach(SharedModels::close);
+        trained.close();
         resident.forEach(Network::close);
         inference.values().forEach(ExecutorService::shutdown);
     }

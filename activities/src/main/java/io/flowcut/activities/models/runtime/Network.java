@@ -31,7 +31,7 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
     private final ReadWriteLock use = new ReentrantReadWriteLock();
 
     private @Nullable N loaded;
-    private boolean closed;
+    private volatile boolean closed;
 
     /**
      * @param name names it in messages
@@ -117,6 +117,10 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
             log.info("loaded {} for {} on {} in {} s", name, where.engineName(), where.device(), seconds);
         }
         return loaded;
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     /** Waits for the calls that are running, and unloads it. */

@@ -30,6 +30,11 @@ record FrameModel(Summary summary, int height, int width, Network<Graph> network
         return Optional.empty();
     }
 
+    @Override
+    public void close() {
+        network.close();
+    }
+
     /** The instances of frames of one size, as disjoint masks of the given size. */
     private List<List<FrameObject>> predict(List<RgbImage> frames, int maskWidth, int maskHeight, double minScore) {
         RgbImage first = frames.get(0);

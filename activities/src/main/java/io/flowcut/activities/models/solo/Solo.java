@@ -5,6 +5,8 @@ import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
@@ -33,18 +35,26 @@ public final class Solo implements Trainable {
                 scratch);
     }
 
-    /** @param weights empty, a name in the model cache, a model folder, or the hub's name of a model that was added */
     private static FrozenBackbone backbone(String weights, ModelRuntime runtime) {
         if (weights.isEmpty()) {
             return FrozenBackbone.shipped();
         }
-        boolean onHub = weights.matches("[\\w-]+/[\\w.-]+") && !Files.exists(Path.of(weights));
         return FrozenBackbone.of(
-                runtime.cache()
-                        .find(
-                                onHub ? weights.substring(weights.indexOf('/') + 1) : weights,
-                                Dinov2Network.ARCHITECTURE.hub().names()),
+                folder(weights, runtime.cache()),
                 () -> runtime.engines().load(Engines.PYTORCH).newBaseManager(ComputeDevice.CPU.djl()));
+    }
+
+    /** @param weights a name in the model cache, a model folder, or the hub's name of a model that was added */
+    private static ModelFolder folder(String weights, ModelCache cache) {
+        boolean onHub = weights.matches("[\\w-]+/[\\w.-]+") && !Files.exists(Path.of(weights));
+        return cache.find(
+                onHub ? weights.substring(weights.indexOf('/') + 1) : weights,
+                Dinov2Network.ARCHITECTURE.hub().names());
+    }
+
+    @Override
+    public String digestOfWeights(String weights, ModelCache cache) {
+        return folder(weights, cache).digest();
     }
 
     @Override

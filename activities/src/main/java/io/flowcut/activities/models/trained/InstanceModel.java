@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /** A trained model in memory, which several threads use. */
-public interface InstanceModel {
+public interface InstanceModel extends AutoCloseable {
 
     /**
      * What is known of a model without loading it.
@@ -63,4 +63,8 @@ public interface InstanceModel {
 
     /** The objects in each frame of one clip, with masks of the given size. A model that sees whole clips gives their identities. */
     List<List<FrameObject>> predict(ClipFrames clip, int maskWidth, int maskHeight, double minScore);
+
+    /** Unloads it. */
+    @Override
+    void close();
 }

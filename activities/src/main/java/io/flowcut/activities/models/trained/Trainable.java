@@ -2,6 +2,7 @@ package io.flowcut.activities.models.trained;
 
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.storage.Scratch;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -18,6 +19,13 @@ public interface Trainable {
      * @throws FlowCutException of type MissingModel when the weights to start from are not there
      */
     Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Scratch scratch);
+
+    /**
+     * The digest of what {@code network.weights} names, which is not empty.
+     *
+     * @throws FlowCutException of type MissingModel when that is not there
+     */
+    String digestOfWeights(String weights, ModelCache cache);
 
     /** The file of a model folder that inference needs beside {@link ModelDescription#FILE}. */
     String file();

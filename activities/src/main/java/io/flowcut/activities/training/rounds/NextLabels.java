@@ -8,6 +8,7 @@ import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.JsonLines;
 import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -24,17 +25,18 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Writes the dataset of the next round of self-training: the tracks that a model finds in the training videos, those that
- * are sure and agree with the present labels, in place of these; validation and videos stay as they are. What was
- * selected of a video is kept in the store, so that a killed writer goes on where it was.
+ * Writes the dataset of the next round of self-training, with what {@link LabelSelector} selects as its labels. Validation and videos stay
+ * as they are. The predictions are kept in the store, so that a killed writer does not compute them again.
  */
 public final class NextLabels {
     private static final String TRAIN = "train.json";
 
     private final ArtifactStore store;
+    private final FileSystem files;
 
-    public NextLabels(ArtifactStore store) {
-        this.store = store;
+    public NextLabels(Storage storage) {
+        store = storage.artifacts();
+        files = storage.files();
     }
 
     /**
@@ -44,25 +46,26 @@ public final class NextLabels {
      * @param alive called often; what it throws ends the work
      */
     public RoundDataset write(AssembledDataset dataset, LabelSelector selector, OutputFolder output, Runnable alive) {
-        Map<DatasetVideo, LabelSelector.Selection> selections = selector.select(dataset, alive);
+        LabelledRanges ranges = new LabelledRanges(dataset, files);
+        Map<DatasetVideo, LabelSelector.Selection> selections = selector.select(dataset, ranges, frames -> alive.run());
         long segments = 0;
         int videos = 0;
-        int tracks = 0;
+        int confident = 0;
         int unsure = 0;
-        int disagreeing = 0;
         for (LabelSelector.Selection selection : selections.values()) {
             segments += selection.segmentCount();
             videos += selection.segmentCount() > 0 ? 1 : 0;
-            tracks += selection.tracks();
+            confident += selection.confident();
             unsure += selection.unsure();
-            disagreeing += selection.disagreeing();
         }
-        String digest = segments == 0 ? "" : write(dataset, selector.classes(dataset), selections, output);
-        return new RoundDataset(digest, videos, segments, tracks, unsure, disagreeing);
+        String digest =
+                segments == 0 ? "" : write(dataset, ranges.outputs(), selector.classes(dataset), selections, output);
+        return new RoundDataset(digest, videos, segments, confident, unsure);
     }
 
     private String write(
             AssembledDataset dataset,
+            List<String> labels,
             List<String> classes,
             Map<DatasetVideo, LabelSelector.Selection> selections,
             OutputFolder output) {
@@ -79,7 +82,7 @@ public final class NextLabels {
             }
             String hex = Sha256.finish(digest);
             staged.forEach(FileSystem.Draft::commit);
-            output.write("dataset.json", description(dataset, hex));
+            output.write("dataset.json", description(dataset, labels, hex));
             return hex;
         } catch (IOException e) {
             throw FlowCutException.storage(TRAIN, "the next labels cannot be written: " + e.getMessage(), e);
@@ -121,11 +124,12 @@ public final class NextLabels {
         writer.segment(video.width(), video.height(), files, video.name(), frames);
     }
 
-    private byte[] description(AssembledDataset dataset, String digest) {
+    private byte[] description(AssembledDataset dataset, List<String> labels, String digest) {
         Map<String, Object> description = new LinkedHashMap<>();
         description.put("formatVersion", 1);
         description.put("digest", digest);
         description.put("labelledFrom", dataset.digest());
+        description.put(LabelledRanges.LABELS, labels);
         return Json.line(description);
     }
 
@@ -133,10 +137,10 @@ public final class NextLabels {
      * The dataset of a further round.
      *
      * @param digest SHA-256 over its files; empty when no track passed and nothing was written
-     * @param unsure tracks that were not sure enough
-     * @param disagreeing tracks that agreed too little with the labels
+     * @param confident predicted tracks that reached {@code rounds.minConfidence}
+     * @param unsure those that did not
      */
-    public record RoundDataset(String digest, int videos, long segments, int tracks, int unsure, int disagreeing) {
+    public record RoundDataset(String digest, int videos, long segments, int confident, int unsure) {
 
         /** Whether there is anything to train on. */
         public boolean written() {

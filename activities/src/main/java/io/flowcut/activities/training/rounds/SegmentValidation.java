@@ -4,11 +4,20 @@ import io.flowcut.activities.dataset.export.YouTubeVisWriter;
 import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.evaluation.ytvis.ApFigures;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
+import io.flowcut.activities.flow.CoarseFlow.Motion;
+import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.mask.FrameObject;
+import io.flowcut.activities.mask.FrameObjects;
 import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.MaskSpill;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.TrackBuilder;
+import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
-import io.flowcut.activities.prediction.VideoPredictor;
+import io.flowcut.activities.motion.CameraMotion.Homography;
+import io.flowcut.activities.prediction.PredictStep;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.activities.training.input.AssembledDataset;
@@ -16,6 +25,7 @@ import io.flowcut.activities.training.input.DatasetFrames;
 import io.flowcut.activities.training.input.DatasetSide;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.Validation;
 import java.io.IOException;
@@ -24,7 +34,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -34,6 +46,11 @@ import java.util.stream.IntStream;
 public final class SegmentValidation {
     /** Limit to the frames that are kept in memory. */
     private static final long KEPT_BYTES = 64 << 20;
+
+    private static final Motion STILL = new Motion(FlowPair.NONE, Homography.IDENTITY);
+
+    /** Neither links nor drops tracks: average precision needs the doubtful ones as well. */
+    private static final MatchingConfig ALL_TRACKS = new MatchingConfig(1, MatchingConfig.DEFAULT.minIou(), 0, 1, 0, 0);
 
     private final AssembledDataset dataset;
     private final Storage storage;
@@ -69,7 +86,7 @@ public final class SegmentValidation {
                 Rle ignored = segment.video().ignored();
 
                 // Where nobody looked, a prediction is neither right nor wrong.
-                List<Track> tracks = VideoPredictor.tracks(
+                List<Track> tracks = tracks(
                                 model,
                                 frames.read(segment),
                                 segment.video().width(),
@@ -88,6 +105,33 @@ public final class SegmentValidation {
         } catch (IOException e) {
             throw FlowCutException.storage("validation", "cannot be written: " + e.getMessage(), e);
         }
+    }
+
+    /** The tracks of one clip, from its frame 0: by the identities that the model gives, or else by overlap. */
+    private static List<Track> tracks(InstanceModel model, ClipFrames frames, int width, int height, double minScore) {
+        List<List<FrameObject>> clip = model.predict(frames, width, height, minScore);
+        TrackBuilder overlapping =
+                new TrackBuilder(ALL_TRACKS, PredictStep.traits(model.summary()), MaskSpill.temporary());
+        Map<Integer, List<TrackMask>> identified = new TreeMap<>();
+        for (int t = 0; t < clip.size(); t++) {
+            List<FrameObject> unknown = new ArrayList<>();
+            for (FrameObject object : clip.get(t)) {
+                if (object.identity() == null) {
+                    unknown.add(new FrameObject(object.mask(), object.score()));
+                } else {
+                    identified
+                            .computeIfAbsent(object.identity().number(), none -> new ArrayList<>())
+                            .add(new TrackMask(t, object.mask(), object.score()));
+                }
+            }
+            overlapping.add(new FrameObjects(t, width, height, unknown), STILL);
+        }
+        List<Track> tracks = new ArrayList<>(overlapping.finish());
+        identified
+                .values()
+                .forEach(masks ->
+                        tracks.add(new Track(tracks.size() + 1, masks.get(0).score(), masks)));
+        return tracks;
     }
 
     private DatasetSide requireVal() {

@@ -44,16 +44,16 @@ final class Checkpoints {
     private final String key;
     private Optional<ArtifactRef> last;
 
-    Checkpoints(ArtifactStore store, TrainingData data, TrainingConfig config, int round) {
+    /** @param weights digest of the weights to start from, which the settings only name */
+    Checkpoints(ArtifactStore store, TrainingData data, TrainingConfig config, Optional<String> weights, int round) {
         this.store = store;
-        key = StepKey.of("training", VERSION)
-                        .input(data.digest())
-                        .input("round " + round)
-                        .config(config.network())
-                        .config(config.loop())
-                        .config(config.augmentation())
-                        .hex()
-                + ".checkpoint";
+        StepKey named = StepKey.of("training", VERSION)
+                .input(data.digest())
+                .input("round " + round)
+                .config(config.network())
+                .config(config.loop())
+                .config(config.augmentation());
+        key = weights.map(named::input).orElse(named).hex() + ".checkpoint";
         last = store.find(key);
     }
 

@@ -8,13 +8,17 @@ import io.flowcut.activities.training.run.Checkpoints.Checkpoint;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
 import io.flowcut.workflows.training.TrainingActivities.LegRequest;
 import io.flowcut.workflows.training.TrainingActivities.LegResult;
 import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
+import io.flowcut.workflows.training.TrainingData;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,10 +65,22 @@ public final class LegTrainer {
 
     /** The state of a round: that of its last checkpoint, where there is one, or its start. */
     public RoundState prepare(RoundRequest request) {
-        return new Checkpoints(
-                        store, request.data(), request.config(), request.start().round())
-                .latest()
-                .orElse(request.start());
+        try {
+            return checkpoints(request.data(), request.config(), request.start())
+                    .latest()
+                    .orElse(request.start());
+        } catch (FlowCutException e) {
+            if (e.type() != ErrorType.MISSING_MODEL) {
+                throw e;
+            }
+            // Only the workers that train need the weights. The first leg finds the checkpoint, or says what is
+            // missing.
+            return request.start();
+        }
+    }
+
+    private Checkpoints checkpoints(TrainingData data, TrainingConfig config, RoundState round) {
+        return new Checkpoints(store, data, config, backend.digestOfWeights(config.network()), round.round());
     }
 
     /**
@@ -74,8 +90,7 @@ public final class LegTrainer {
      * @throws StepStoppedException when this process shall not go on but another one will
      */
     public LegResult run(LegRequest request, Consumer<LegHeartbeat> progress) {
-        Checkpoints checkpoints = new Checkpoints(
-                store, request.data(), request.config(), request.from().round());
+        Checkpoints checkpoints = checkpoints(request.data(), request.config(), request.from());
         // An attempt before this one may have come further.
         RoundState from = checkpoints
                 .latest()

@@ -2,11 +2,13 @@ package io.flowcut.activities.training.run;
 
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.training.session.TrainingSession;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** What a training is done with: clips, model and judgement. A dataset is the URI of the folder of an assembled one. */
 public interface TrainingBackend {
@@ -16,6 +18,13 @@ public interface TrainingBackend {
      * @throws FlowCutException of type BadInput when the dataset cannot be read
      */
     ClipSource clips(String dataset, TrainingConfig config);
+
+    /**
+     * The digest of the weights that the settings name to start from; empty where they name none.
+     *
+     * @throws FlowCutException of type MissingModel when these are not there
+     */
+    Optional<String> digestOfWeights(NetworkConfig network);
 
     /**
      * A model in training, at step 0.

@@ -2,7 +2,9 @@ package io.flowcut.activities.models.mask2former;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
+import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.mask.ProposalCodec;
@@ -10,15 +12,17 @@ import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.prediction.PredictStep;
 import io.flowcut.activities.prediction.TrainedModels;
-import io.flowcut.activities.prediction.VideoPredictor;
 import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.testing.Predictors;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.training.input.RedBoxes;
@@ -31,6 +35,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +44,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PredictionTest {
     private static final int FRAMES = 9;
@@ -88,14 +95,12 @@ class PredictionTest {
     @Test
     void tracksOfAWholeVideoFollowItsObjects() {
         try (ModelRuntime runtime = runtime()) {
-            TrainedModels models = models(runtime);
             VideoPredictor predictor =
-                    new VideoPredictor(models.open(config.model()), info -> VideoIndex.open(info, storage), config);
-            int[] alive = new int[1];
-            VideoTracks tracks = predictor.process(video, () -> alive[0]++);
+                    Predictors.of(runtime, List.of(new Mask2Former((path, placement) -> model)), storage, config);
+            VideoTracks tracks = VideoTracks.read(store, predictor.process(video, frames -> {}));
             assertTrue(tracks.tracks());
             assertThat(tracks.tracks().get(0).score()).isBetween(0.8, 0.95);
-            assertThat(alive[0]).isEqualTo(FRAMES);
+            assertThat(model.largestBatch()).isEqualTo(config.batch());
         }
         assertThat(model.closed()).isTrue();
     }
@@ -126,9 +131,16 @@ class PredictionTest {
     }
 
     private PredictStep<ClipPredictor.Clip> step(TrainedModels models, int batch) {
-        ClipModel opened = (ClipModel) models.open(config.model());
+        Lease<InstanceModel> lease = models.find(config.model()).open();
+        ClipModel opened = (ClipModel) lease.model();
         FrameSource source = VideoIndex.open(video, storage);
-        return new PredictStep<>(opened, opened.predictor(video, source::read, 0.3), source, batch);
+        return new PredictStep<>(lease, opened.predictor(video, source::read, 0.3), source, batch);
+    }
+
+    private static InstanceModel use(TrainedModels models, String name) {
+        try (Lease<InstanceModel> lease = models.find(name).open()) {
+            return lease.model();
+        }
     }
 
     @Test
@@ -138,60 +150,88 @@ class PredictionTest {
         Files.copy(folder.resolve("model/model.safetensors"), named.resolve("model.safetensors"));
         try (ModelRuntime runtime = runtime()) {
             TrainedModels models = models(runtime);
-            InstanceModel byName = models.open("mine");
-            assertThat(models.open("mine")).isSameAs(byName);
-            assertThat(models.open(config.model()).summary().digest())
-                    .isEqualTo(byName.summary().digest());
-            assertThat(models.open(folder.resolve("model").toUri().toString())
-                            .summary()
-                            .digest())
-                    .isEqualTo(byName.summary().digest());
-            TrainedModels looking = models(runtime);
-            assertThat(looking.summary("mine")).isSameAs(looking.summary("mine"));
-            Files.writeString(named.resolve("model.safetensors"), "other weights");
-            assertThat(looking.summary("mine").digest())
-                    .isNotEqualTo(byName.summary().digest());
-            assertThat(models(runtime).open("mine").summary().digest())
-                    .isNotEqualTo(byName.summary().digest());
+            assertThat(models.find("mine").summary())
+                    .isSameAs(models.find("mine").summary());
+            InstanceModel byName = use(models, "mine");
+            for (String name : List.of(
+                    "mine", config.model(), folder.resolve("model").toUri().toString())) {
+                assertThat(use(models, name)).isSameAs(byName);
+            }
             for (String missing : List.of("nobody", folder.resolve("video0").toString())) {
                 assertThatThrownBy(() -> models.check(missing))
                         .isInstanceOfSatisfying(
                                 FlowCutException.class,
                                 e -> assertThat(e.type()).isEqualTo(ErrorType.MISSING_MODEL))
                         .hasMessageContaining("prediction.model: " + missing + ": no model.json");
-                assertThatThrownBy(() -> models.open(missing)).isInstanceOf(FlowCutException.class);
+                assertThatThrownBy(() -> models.find(missing)).isInstanceOf(FlowCutException.class);
             }
         }
     }
 
-    @Test
-    void aModelInS3IsTheSameAsOneOnADisk() throws Exception {
+    /** Models whose weights are their height, in the order in which they are loaded. */
+    private TrainedModels byHeight(ModelRuntime runtime, Storage from, List<ColourModel> loaded) {
+        Mask2Former architecture = new Mask2Former((path, placement) -> {
+            String height = contentOf(path.resolve("model.safetensors").toFile());
+            loaded.add(new ColourModel(Integer.parseInt(height), 96));
+            return loaded.get(loaded.size() - 1);
+        });
+        return new TrainedModels(runtime, List.of(architecture), Runtimes.OBJECTNESS, from.files());
+    }
+
+    private static void publish(Storage to, String place, int height) {
+        for (String file : List.of("model.json", "model.safetensors")) {
+            to.files()
+                    .write(
+                            Location.of(place).resolve(file),
+                            out -> out.write(("" + height).getBytes(StandardCharsets.UTF_8)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNameStandsForTheModelThatLiesThereNowAndEarlierOnesAreClosedOnceUnused(boolean inS3) throws Exception {
+        List<ColourModel> loaded = new ArrayList<>();
         try (S3Server server = new S3Server(folder.resolve("s3"));
-                Storage remote = new Storage(
-                        server.options(folder.resolve("store").toString(), folder.resolve("cache-of-s3")))) {
-            Path there = Files.createDirectories(server.file("models/a"));
-            for (String file : List.of("model.json", "model.safetensors")) {
-                Files.copy(folder.resolve("model").resolve(file), there.resolve(file));
+                Storage remote =
+                        new Storage(server.options(folder.resolve("store").toString(), folder.resolve("cache-of-s3")));
+                ModelRuntime runtime = runtime()) {
+            String name = inS3 ? "s3://" + S3Server.BUCKET + "/models/a" : config.model();
+            TrainedModels models = byHeight(runtime, remote, loaded);
+            publish(remote, name, 16);
+            try (Lease<InstanceModel> atWork = models.find(name).open()) {
+                for (int height : List.of(32, 48, 64)) {
+                    publish(remote, name, height);
+                    assertThat(use(models, name).height()).isEqualTo(height);
+                }
+                assertThat(atWork.model().height()).isEqualTo(16);
+                assertThat(loaded).extracting(ColourModel::closed).containsExactly(false, true, false, false);
             }
-            Path[] loadedFrom = new Path[1];
-            TrainedModels models = new TrainedModels(
-                    Runtimes.CPU,
-                    List.of(new Mask2Former((path, placement) -> {
-                        loadedFrom[0] = path;
-                        assertThat(path.resolve("model.safetensors")).hasContent("weights");
-                        return model;
-                    })),
-                    Runtimes.OBJECTNESS,
-                    remote.files());
-            TrainedModels local = models(Runtimes.CPU);
-            String digest = models.open("s3://" + S3Server.BUCKET + "/models/a")
-                    .summary()
-                    .digest();
-            assertThat(digest).isEqualTo(local.open(config.model()).summary().digest());
-            assertThat(loadedFrom[0]).doesNotExist();
-            assertThatThrownBy(() -> models.open("s3://" + S3Server.BUCKET + "/models/b"))
+
+            publish(remote, folder.resolve("copy").toString(), 64);
+            assertThat(use(models, folder.resolve("copy").toString())).isSameAs(use(models, name));
+            assertThatThrownBy(() -> models.find(name + "-not"))
                     .isInstanceOfSatisfying(
                             FlowCutException.class, e -> assertThat(e.type()).isEqualTo(ErrorType.MISSING_MODEL));
+        }
+        assertThat(loaded).hasSize(4).allMatch(ColourModel::closed);
+    }
+
+    @Test
+    void aModelThatIsReplacedAfterAStepHasItsKeyDoesNotRunUnderThatKey() {
+        List<ColourModel> loaded = new ArrayList<>();
+        try (ModelRuntime runtime = runtime()) {
+            TrainedModels models = byHeight(runtime, storage, loaded);
+            publish(storage, config.model(), 16);
+            TrainedModels.Found found = models.find(config.model());
+            publish(storage, config.model(), 32);
+
+            assertThatThrownBy(found::open)
+                    .hasMessageContaining("was replaced")
+                    .isInstanceOfSatisfying(
+                            FlowCutException.class,
+                            e -> assertThat(e.type().retryable()).isTrue());
+            assertThat(loaded).allMatch(ColourModel::closed);
+            assertThat(use(models, config.model()).height()).isEqualTo(32);
         }
     }
 }

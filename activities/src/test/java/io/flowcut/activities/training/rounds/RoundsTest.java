@@ -3,30 +3,47 @@ package io.flowcut.activities.training.rounds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.dataset.export.YouTubeVisWriter;
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.matching.Segment.SegmentObject;
 import io.flowcut.activities.models.mask2former.ColourModel;
 import io.flowcut.activities.models.mask2former.Mask2Former;
-import io.flowcut.activities.models.mask2former.VideoMaskModel;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.prediction.TrainedModels;
+import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.testing.Predictors;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.AssembledDataset;
+import io.flowcut.activities.training.input.DatasetSide;
 import io.flowcut.activities.training.input.LabelledVideos;
 import io.flowcut.activities.training.input.RedBoxes;
 import io.flowcut.activities.training.rounds.NextLabels.RoundDataset;
+import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.Validation;
+import io.flowcut.workflows.video.FrameRange;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,13 +51,14 @@ import org.junit.jupiter.api.io.TempDir;
 class RoundsTest {
     private static final int FRAMES = 6;
     private static final double LEAST = 0.05;
-    private static final PredictionConfig PREDICTION = new PredictionConfig("", 2, LEAST);
 
     @TempDir
     Path folder;
 
     private final Storage storage = Storage.local(new MemoryStore());
     private final ColourModel model = new ColourModel(64, 96);
+    private final List<Trainable> architectures = List.of(new Mask2Former((path, placement) -> model));
+    private final ModelRuntime runtime = new ModelRuntime(new ModelCache(Path.of("none")), "cpu", 1);
     private RedBoxes boxes;
 
     @BeforeEach
@@ -51,25 +69,102 @@ class RoundsTest {
         Files.writeString(files.resolve("model.safetensors"), "weights");
     }
 
-    private InstanceModel open(VideoMaskModel loaded) {
-        // The model lives as long as the test.
-        return new TrainedModels(
-                        Runtimes.CPU,
-                        List.of(new Mask2Former((path, placement) -> loaded)),
-                        Runtimes.OBJECTNESS,
-                        storage.files())
-                .open(folder.resolve("model").toString());
+    @AfterEach
+    void unload() {
+        runtime.close();
+    }
+
+    private InstanceModel open() {
+        return new TrainedModels(runtime, architectures, Runtimes.OBJECTNESS, storage.files())
+                .find(folder.resolve("model").toString())
+                .open()
+                .model();
     }
 
     private ValidationSamples samples() {
         return new ValidationSamples(new LabelledVideos(storage), 0.3);
     }
 
-    private RoundDataset next(AssembledDataset dataset, RoundsConfig rounds, String output) {
-        LabelSelector selector = new LabelSelector(open(model), storage, PREDICTION, rounds);
+    /** Writes the dataset that follows the one in the folder {@code from}. */
+    private RoundDataset next(String from, double minConfidence, String output) {
+        PredictionConfig prediction =
+                new PredictionConfig(folder.resolve("model").toString(), 2, LEAST);
+        LabelSelector selector = new LabelSelector(
+                Predictors.of(runtime, architectures, storage, prediction),
+                storage,
+                new RoundsConfig(2, minConfidence, RoundsConfig.DEFAULT.minAgreement()));
         OutputFolder target =
                 new OutputFolder(storage.files(), folder.resolve(output).toUri().toString());
-        return new NextLabels(storage.artifacts()).write(dataset, selector, target, () -> {});
+        try (AssembledDataset dataset =
+                AssembledDataset.open(folder.resolve(from).toString(), storage)) {
+            return new NextLabels(storage).write(dataset, selector, target, () -> {});
+        }
+    }
+
+    /** Makes these the only training labels, of video0, whose line in videos.jsonl gets more keys. */
+    private void label(Map<String, Object> keys, Segment... segments) throws IOException {
+        Path videos = folder.resolve("dataset/videos.jsonl");
+        List<String> lines = Files.readAllLines(videos);
+        ObjectNode first = (ObjectNode) Json.COMPACT.readTree(lines.get(0));
+        keys.forEach(first::putPOJO);
+        Files.write(videos, List.of(Json.text(first), lines.get(2)));
+        try (YouTubeVisWriter writer = new YouTubeVisWriter(
+                Files.newOutputStream(folder.resolve("dataset/train.json")),
+                "",
+                "",
+                null,
+                List.of(ClassNames.NONE, "crate"))) {
+            for (Segment segment : segments) {
+                writer.segment(
+                        RedBoxes.WIDTH, RedBoxes.HEIGHT, List.of("v/a.jpg", "v/b.jpg"), "video0", segment.frames());
+            }
+            for (int i = 0; i < segments.length; i++) {
+                writer.objects(i + 1, segments[i]);
+            }
+        }
+    }
+
+    private Rle box(int object, int frame) {
+        return Rle.encode(boxes.box(object, frame));
+    }
+
+    /** A segment with the red box alone. */
+    private Segment red(int first, int second, double score) {
+        return new Segment(
+                List.of(first, second),
+                List.of(new SegmentObject(score, List.of(box(0, first), box(0, second)), "crate")));
+    }
+
+    private List<Segment> segments(String name) {
+        try (AssembledDataset dataset =
+                AssembledDataset.open(folder.resolve(name).toString(), storage)) {
+            DatasetSide train = dataset.train();
+            return IntStream.range(0, train.size())
+                    .mapToObj(index -> train.segment(index).segment())
+                    .toList();
+        }
+    }
+
+    /** The boxes that each frame has, and which were predicted. All segments of a frame must agree. */
+    private Map<Integer, String> frames(String name) {
+        Map<Integer, String> frames = new TreeMap<>();
+        for (Segment segment : segments(name)) {
+            for (int side = 0; side < 2; side++) {
+                int frame = segment.frames().get(side);
+                List<String> objects = new ArrayList<>();
+                for (SegmentObject object : segment.objects()) {
+                    Rle mask = object.masks().get(side);
+                    int box = mask.iou(box(0, frame)) > 0.7 ? 0 : 1;
+                    assertThat(mask.iou(box(box, frame))).isGreaterThan(0.7);
+                    boolean kept = object.className().equals("crate") && mask.equals(box(box, frame));
+                    assertThat(kept || !object.isTrue()).isTrue();
+                    objects.add((kept ? "kept " : "") + List.of("red", "blue").get(box));
+                }
+                String all = String.join(", ", objects.stream().sorted().toList());
+                assertThat(frames.computeIfAbsent(frame, none -> all)).isEqualTo(all);
+            }
+        }
+        return frames;
     }
 
     @Test
@@ -78,14 +173,12 @@ class RoundsTest {
             SegmentValidation validation = new SegmentValidation(dataset, storage, 4);
             int[] alive = new int[1];
             ValidationSamples samples = samples();
-            Validation figures = validation.process(open(model), LEAST, samples, () -> alive[0]++);
+            Validation figures = validation.process(open(), LEAST, samples, () -> alive[0]++);
             assertThat(figures.segments()).isEqualTo(4);
             assertThat(figures.ap50()).isEqualTo(1);
             assertThat(figures.ap()).isBetween(0.5, 1.0);
             assertThat(alive[0]).isEqualTo(4);
-            assertThat(validation
-                            .process(open(model), 0.99, samples(), () -> {})
-                            .ap50())
+            assertThat(validation.process(open(), 0.99, samples(), () -> {}).ap50())
                     .isZero();
         }
     }
@@ -95,13 +188,13 @@ class RoundsTest {
     void samplesShowLabelsAndPredictionsSideBySide() throws IOException {
         try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
             ValidationSamples samples = samples();
-            new SegmentValidation(dataset, storage, 4).process(open(model), LEAST, samples, () -> {});
+            new SegmentValidation(dataset, storage, 4).process(open(), LEAST, samples, () -> {});
             Files.write(folder.resolve("samples.png"), samples.png());
             BufferedImage sheet = ImageIO.read(new ByteArrayInputStream(samples.png()));
             assertThat(sheet.getWidth()).isEqualTo(4 * 328 + 8);
             assertThat(sheet.getHeight()).isEqualTo(2 * 210 + 8);
             ValidationSamples unsure = new ValidationSamples(new LabelledVideos(storage), 1.01);
-            new SegmentValidation(dataset, storage, 4).process(open(model), LEAST, unsure, () -> {});
+            new SegmentValidation(dataset, storage, 4).process(open(), LEAST, unsure, () -> {});
             BufferedImage bare = ImageIO.read(new ByteArrayInputStream(unsure.png()));
             // The model finds what is labelled, and so as much is coloured on both sides, but for the borders.
             long labelled = coloured(sheet, 8, bare);
@@ -122,58 +215,78 @@ class RoundsTest {
     }
 
     @Test
-    void tracksThatAreSureAndAgreeBecomeTheLabelsOfAllTheirFrames() throws IOException {
-        try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
-            RoundDataset result = next(dataset, new RoundsConfig(2, 0.5, 0.5), "next");
-            assertThat(result.written()).isTrue();
-            assertThat(result.tracks()).isEqualTo(4);
-            assertThat(result.videos()).isEqualTo(2);
-            // Pairs up to four frames apart, where the labels had neighbours alone.
-            assertThat(result.segments()).isGreaterThan(2 * (FRAMES - 1));
-            assertThat(folder.resolve("next/val.json")).hasSameBinaryContentAs(folder.resolve("dataset/val.json"));
-            try (AssembledDataset next =
-                    AssembledDataset.open(folder.resolve("next").toString(), storage)) {
-                assertThat(next.digest()).isEqualTo(result.digest()).isNotEqualTo(dataset.digest());
-                assertThat(next.train().size()).isEqualTo((int) result.segments());
-                assertThat(next.train().segment(0).segment().objects()).hasSize(2);
-                assertThat(next.val().size()).isEqualTo(FRAMES - 1);
-            }
-            int clips = model.clips();
-            assertThat(model.largestBatch()).isEqualTo(PREDICTION.batch());
-            assertThat(next(dataset, new RoundsConfig(2, 0.5, 0.5), "again")).isEqualTo(result);
-            assertThat(model.clips()).isEqualTo(clips);
-            assertThat(folder.resolve("again/train.json")).hasSameBinaryContentAs(folder.resolve("next/train.json"));
+    void confidentTracksBecomeTheLabelsOfAllTheirFramesAndArePredictedOnce() {
+        RoundDataset result = next("dataset", 0.5, "next");
+        assertThat(result.confident()).isEqualTo(4);
+        assertThat(result.videos()).isEqualTo(2);
+        // Pairs up to four frames apart, where the labels had neighbours alone.
+        assertThat(segments("next"))
+                .hasSize((int) result.segments())
+                .hasSizeGreaterThan(2 * (FRAMES - 1))
+                .allMatch(segment -> segment.objects().size() == 2);
+        assertThat(folder.resolve("next/val.json")).hasSameBinaryContentAs(folder.resolve("dataset/val.json"));
+        try (AssembledDataset next =
+                AssembledDataset.open(folder.resolve("next").toString(), storage)) {
+            assertThat(next.digest()).isEqualTo(result.digest());
         }
+
+        int clips = model.clips();
+        assertThat(next("dataset", 0.5, "again")).isEqualTo(result);
+        assertThat(model.clips()).isEqualTo(clips);
     }
 
     @Test
     void whereNoTrackPassesNothingIsWritten() {
-        try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
-            RoundDataset unsure = next(dataset, new RoundsConfig(2, 0.99, 0), "next");
-            assertThat(unsure.written()).isFalse();
-            assertThat(unsure.unsure()).isEqualTo(4);
-            RoundDataset disagreeing = next(dataset, new RoundsConfig(2, 0, 1.01), "next");
-            assertThat(disagreeing.written()).isFalse();
-            assertThat(disagreeing.disagreeing()).isEqualTo(4);
-            assertThat(folder.resolve("next")).doesNotExist();
-        }
+        RoundDataset unsure = next("dataset", 0.99, "next");
+        assertThat(unsure.written()).isFalse();
+        assertThat(unsure.unsure()).isEqualTo(4);
+        assertThat(folder.resolve("next")).doesNotExist();
     }
 
     @Test
-    void whatPeopleCheckedStaysTheLabelWhateverTheModelFinds() throws IOException {
-        Path train = folder.resolve("dataset/train.json");
-        Files.writeString(train, Files.readString(train).replace("\"score\":0.9", "\"score\":1.0"));
-        try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
-            RoundDataset result = next(dataset, new RoundsConfig(2, 0.99, 0.5), "next");
-            assertThat(result.tracks()).isEqualTo(4);
-            assertThat(result.unsure()).isZero();
-            try (AssembledDataset next =
-                    AssembledDataset.open(folder.resolve("next").toString(), storage)) {
-                assertThat(next.train().segment(0).segment().objects())
-                        .containsExactlyInAnyOrderElementsOf(
-                                dataset.train().segment(0).segment().objects());
-            }
-        }
+    void anObjectThatOnlyTheModelFindsReachesTheNextRound() throws IOException {
+        label(Map.of(), red(0, 1, 0.9), red(4, 5, 0.9));
+        next("dataset", 0.5, "next");
+        assertThat(frames("next").values()).hasSize(FRAMES).containsOnly("blue, red");
+    }
+
+    @Test
+    void whatPeopleGaveStaysAsItIsInEveryRoundBesideWhatTheModelAdds() throws IOException {
+        label(Map.of(), red(0, 1, 1), red(5, 5, 1));
+        next("dataset", 0.5, "second");
+        next("second", 0.5, "third");
+
+        String given = "blue, kept red";
+        assertThat(frames("second"))
+                .isEqualTo(Map.of(0, given, 1, given, 2, "blue, red", 3, "blue, red", 4, "blue, red", 5, given));
+        assertThat(segments("second")).extracting(Segment::frames).contains(List.of(0, 1), List.of(5, 5));
+        assertThat(segments("third")).isEqualTo(segments("second"));
+    }
+
+    @Test
+    void whatPeopleGaveStaysWhereTheModelIsSureOfNothing() throws IOException {
+        label(Map.of(), red(0, 1, 1), red(2, 3, 0.9), red(5, 5, 1));
+        next("dataset", 0.99, "next");
+        assertThat(segments("next")).containsExactly(red(0, 1, 1), red(5, 5, 1));
+    }
+
+    @Test
+    void completeFramesKeepTheirLabelsAndGetNoOthersEvenWhereTheyHaveNone() throws IOException {
+        label(Map.of("complete", List.of(new FrameRange(0, 4))), red(0, 1, 0.6), red(3, 4, 0.6), red(4, 5, 0.6));
+        next("dataset", 0.5, "next");
+
+        assertThat(frames("next"))
+                .isEqualTo(Map.of(0, "kept red", 1, "kept red", 3, "kept red", 4, "blue, red", 5, "blue, red"));
+        assertThat(segments("next")).contains(red(0, 1, 0.6), red(3, 3, 0.6));
+    }
+
+    @Test
+    void nothingIsAddedOutsideTheRegionNorBeyondTheDatasetsFramesWhereItsLabelOutputIsGone() throws IOException {
+        Rle rightHalf = Rle.full(RedBoxes.WIDTH / 2, RedBoxes.HEIGHT)
+                .placed(RedBoxes.WIDTH / 2, 0, RedBoxes.WIDTH, RedBoxes.HEIGHT);
+        label(Map.of("ignored", rightHalf), red(1, 2, 0.9), red(3, 4, 0.9));
+        next("dataset", 0.5, "next");
+        assertThat(frames("next")).isEqualTo(Map.of(1, "red", 2, "red", 3, "red", 4, "red"));
     }
 
     @Test
@@ -182,7 +295,7 @@ class RoundsTest {
                 RedBoxes.local(folder.resolve("single"), storage, FRAMES, 2).write(1);
         try (AssembledDataset dataset = AssembledDataset.open(single.uri(), storage)) {
             SegmentValidation validation = new SegmentValidation(dataset, storage, 4);
-            assertThatThrownBy(() -> validation.process(open(model), LEAST, samples(), () -> {}))
+            assertThatThrownBy(() -> validation.process(open(), LEAST, samples(), () -> {}))
                     .isInstanceOf(FlowCutException.class)
                     .hasMessageContaining("no video is kept for validation");
         }

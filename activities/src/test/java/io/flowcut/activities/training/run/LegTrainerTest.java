@@ -10,6 +10,8 @@ import io.flowcut.activities.training.run.LegTrainer.LegLength;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainingActivities.LegRequest;
 import io.flowcut.workflows.training.TrainingActivities.LegResult;
@@ -242,5 +244,30 @@ class LegTrainerTest {
         Files.delete(object);
         openStore();
         assertThat(prepared(100).step()).isZero();
+    }
+
+    @Test
+    void otherWeightsUnderTheSameNameAreTrainedFromTheStart() {
+        backend.weights = () -> Optional.of("monday");
+        trainer(ENDLESS).run(leg(prepared(20), 20, 20), beat -> {});
+        assertThat(prepared(20).step()).isEqualTo(20);
+
+        backend.weights = () -> Optional.of("tuesday");
+        assertThat(prepared(20).step()).isZero();
+    }
+
+    @Test
+    void aWorkerWithoutTheWeightsLeavesItToTheFirstLegToFindTheCheckpoint() {
+        backend.weights = () -> Optional.of("monday");
+        trainer(ENDLESS).run(leg(prepared(20), 20, 10), beat -> {});
+
+        backend.weights = () -> {
+            throw new FlowCutException(ErrorType.MISSING_MODEL, "not here");
+        };
+        RoundState start = prepared(20);
+        backend.weights = () -> Optional.of("monday");
+        trainer(ENDLESS).run(leg(start, 20, 20), beat -> {});
+
+        assertThat(backend.steps).hasValue(20);
     }
 }

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import ai.djl.ndarray.types.DataType;
 import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Engines;
@@ -21,12 +23,12 @@ import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.prediction.TrainedModels;
-import io.flowcut.activities.prediction.VideoPredictor;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.Scratch;
 import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.storage.StorageListener;
 import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.testing.Predictors;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.Configs;
@@ -105,12 +107,18 @@ class SoloTrainingTest {
         });
         try (ModelRuntime runtime = new ModelRuntime(new ModelCache(folder), "cpu", 1);
                 AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
+            String trained = folder.resolve("model").toString();
             InstanceModel model = new TrainedModels(
                             runtime, Architectures.TRAINABLE, Runtimes.OBJECTNESS, storage.files())
-                    .open(folder.resolve("model").toString());
+                    .find(trained)
+                    .open()
+                    .model();
             LabelledVideos videos = new LabelledVideos(storage);
-            List<Track> tracks = new VideoPredictor(model, videos::open, new PredictionConfig("", 3, 0.3))
-                    .process(videos.info(dataset.videos().get("video1")), () -> {})
+            VideoPredictor predictor =
+                    Predictors.of(runtime, Architectures.TRAINABLE, storage, new PredictionConfig(trained, 3, 0.3));
+            List<Track> tracks = VideoTracks.read(
+                            storage.artifacts(),
+                            predictor.process(videos.info(dataset.videos().get("video1")), frames -> {}))
                     .tracks();
             assertThat(tracks).extracting(Track::className).containsExactlyInAnyOrder("red", "blaue Kiste");
             for (Track track : tracks) {
@@ -125,9 +133,8 @@ class SoloTrainingTest {
                     .isEqualTo(1);
 
             String next = folder.resolve("next").toUri().toString();
-            LabelSelector selector = new LabelSelector(model, storage, PredictionConfig.DEFAULT, RoundsConfig.DEFAULT);
-            new NextLabels(storage.artifacts())
-                    .write(dataset, selector, new OutputFolder(storage.files(), next), () -> {});
+            LabelSelector selector = new LabelSelector(predictor, storage, RoundsConfig.DEFAULT);
+            new NextLabels(storage).write(dataset, selector, new OutputFolder(storage.files(), next), () -> {});
             try (AssembledDataset round = AssembledDataset.open(next, storage)) {
                 assertThat(round.train().classes()).containsExactly("red", "blaue Kiste");
                 assertThat(round.train().segment(0).segment().objects())
@@ -175,7 +182,7 @@ class SoloTrainingTest {
         Files.writeString(folder.resolve("copy/model.safetensors"), "");
         TrainedModels models =
                 new TrainedModels(Runtimes.CPU, Architectures.TRAINABLE, Runtimes.OBJECTNESS, storage.files());
-        assertThatThrownBy(() -> models.open(folder.resolve("copy").toString()))
+        assertThatThrownBy(() -> models.find(folder.resolve("copy").toString()).open())
                 .hasMessageContaining("no model.onnx; copy the whole folder");
     }
 }

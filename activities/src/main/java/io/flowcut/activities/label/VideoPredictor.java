@@ -1,0 +1,89 @@
+package io.flowcut.activities.label;
+
+import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.video.ChunkRequest;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoActivities.MatchingResult;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.VideoSource;
+import java.util.List;
+
+/**
+ * Takes a video through the steps of {@code flowcut predict} on this thread, for work that is an activity itself. The steps have the same keys as
+ * in a workflow, so both give the same tracks and reuse each other's chunks.
+ */
+public final class VideoPredictor {
+    private final Host host;
+    private final Networks networks;
+    private final VideoProber prober;
+    private final PipelineConfig config;
+    private final ChunkActivitiesImpl chunks;
+    private final VideoActivitiesImpl videos;
+
+    /** All settings but those of the prediction have their defaults. */
+    public VideoPredictor(Host host, Networks networks, VideoProber prober, PredictionConfig prediction) {
+        this.host = host;
+        this.networks = networks;
+        this.prober = prober;
+        PipelineConfig d = PipelineConfig.DEFAULT;
+        config = new PipelineConfig(
+                d.chunk(),
+                d.flow(),
+                d.features(),
+                d.ncut(),
+                d.crf(),
+                d.matching(),
+                prediction,
+                d.dataset(),
+                d.outline(),
+                d.footage(),
+                d.classes(),
+                d.instances(),
+                d.detector(),
+                d.prompts());
+        chunks = new ChunkActivitiesImpl(host, networks);
+        videos = new VideoActivitiesImpl(prober, host, networks);
+    }
+
+    /** The classes that the model gives. */
+    public List<String> classes() {
+        return networks.trained().find(config.prediction().model()).summary().classes();
+    }
+
+    public VideoInfo probe(VideoSource source, StepProgress progress) {
+        return prober.probe(source.with(config.plan().footage(source.settings())), progress);
+    }
+
+    public VideoResult process(VideoInfo video, StepProgress progress) {
+        ChunkKeys keys = networks.keys(video.view(), config, Step.PREDICT);
+        for (FrameRange frames : keys.chunks()) {
+            ChunkRequest chunk = new ChunkRequest(video.view(), frames, config);
+            if (!keys.onHost(frames).stream().allMatch(key -> host.store().has(key.hex()))) {
+                chunks.estimateFlow(chunk, progress);
+                chunks.propose(Step.PREDICT, chunk, progress);
+            }
+            videos.refineMasks(chunk, progress);
+            // A step finishes its chunk when the worker stops, so this is where that is heard.
+            progress.finished(frames.end());
+        }
+        ChunkRequest all = new ChunkRequest(video, new FrameRange(0, video.frames()), config);
+        List<Integer> shots = videos.findObjects(all, progress).shots();
+        MatchingResult matched = videos.matchMasks(all, progress);
+        return new VideoResult(
+                video,
+                matched.chunks(),
+                matched.tracks(),
+                matched.segments(),
+                matched.maskCount(),
+                matched.trackCount(),
+                matched.segmentCount(),
+                List.of(),
+                shots,
+                matched.naming());
+    }
+}
