@@ -42,7 +42,7 @@ final class ClickTool implements AutoCloseable {
      * @param mask at the size of the video
      * @param rough whether a closer look would give a finer mask
      */
-    record Answer(String id, VideoInfo video, int frame, Rle mask, SoftMask soft, boolean rough) {}
+    record Answer(String id, VideoInfo video, int frame, Rle mask, Optional<SoftMask> soft, boolean rough) {}
 
     ClickTool(Sams sams) {
         this.sams = sams;

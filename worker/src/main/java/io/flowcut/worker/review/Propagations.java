@@ -99,12 +99,8 @@ final class Propagations implements AutoCloseable {
     /** Puts an object at the end of the queue. */
     QueuedObject add(Marked marked, ClickTool.Answer answer) {
         synchronized (labels) {
-            return add(new Stored(
-                    marked,
-                    Map.of(marked.frame(), answer.mask()),
-                    false,
-                    Optional.of(answer.soft()),
-                    complete(marked)));
+            return add(
+                    new Stored(marked, Map.of(marked.frame(), answer.mask()), false, answer.soft(), complete(marked)));
         }
     }
 

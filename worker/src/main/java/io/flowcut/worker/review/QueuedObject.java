@@ -64,7 +64,7 @@ final class QueuedObject {
      * What its file has. {@link WaitingObjects} reads a part of that.
      *
      * @param backwards whether the frames after the marked one are done
-     * @param soft SAM's answer in the marked frame; files of earlier releases lack it
+     * @param soft as SAM's answer in the marked frame had it; files of earlier releases lack it
      * @param completeBefore the frames that were complete before the object was marked
      */
     record Stored(

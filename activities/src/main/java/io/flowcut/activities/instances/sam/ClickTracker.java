@@ -28,16 +28,27 @@ public final class ClickTracker implements AutoCloseable {
      * @param earlier the mask that the clicks mend, at any size; empty for a new object
      * @param choice 0 for SAM's likeliest answer, then its alternatives in turn
      */
-    public record Clicks(int frame, List<Click> points, List<Click> box, Optional<Rle> earlier, int choice) {}
+    public record Clicks(int frame, List<Click> points, List<Click> box, Optional<Rle> earlier, int choice) {
+        /** Whether they only point at an object. All other prompts also say where it ends, and propagation must not grow beyond that. */
+        boolean leaveExtentOpen() {
+            return box.isEmpty()
+                    && earlier.isEmpty()
+                    && choice == 0
+                    && points.stream().allMatch(Click::on);
+        }
+    }
 
-    /** @param rough whether a closer look, which takes about a second, would give a finer mask */
-    public record Answer(Rle mask, SoftMask soft, boolean rough) {}
+    /**
+     * @param soft what propagation should start from in place of the mask, if anything
+     * @param rough whether a closer look, which takes about a second, would give a finer mask
+     */
+    public record Answer(Rle mask, Optional<SoftMask> soft, boolean rough) {}
 
     /**
      * An object in one frame.
      *
      * @param mask at any size
-     * @param soft of the answer that gave the mask, where that is known
+     * @param soft as the {@link Answer} that gave the mask has it
      */
     public record Seen(int frame, Rle mask, Optional<SoftMask> soft) {}
 
@@ -62,8 +73,10 @@ public final class ClickTracker implements AutoCloseable {
      */
     public Optional<Answer> mask(Clicks clicks, boolean quick) {
         return seed(clicks, quick)
-                .map(seed ->
-                        new Answer(seed.mask(), SoftMask.of(seed, model.identity()), quick && choice.isRough(seed)));
+                .map(seed -> new Answer(
+                        seed.mask(),
+                        clicks.leaveExtentOpen() ? Optional.of(SoftMask.of(seed, model.identity())) : Optional.empty(),
+                        quick && choice.isRough(seed)));
     }
 
     /**

@@ -90,6 +90,20 @@ class ClicksTest {
         assertThat(stored.proposal().logits()).containsExactly(answer.logits(), within(0.07f));
     }
 
+    @Test
+    void onlyAPlainClickLetsPropagationGrowBeyondItsMask() {
+        List<Click> click = List.of(ON_RIDER);
+        List<Click> two = List.of(ON_RIDER, new Click(0.5f, 0.7f, false));
+        assertThat(List.of(
+                        new ClickTracker.Clicks(0, click, List.of(), Optional.empty(), 0),
+                        new ClickTracker.Clicks(0, two, List.of(), Optional.empty(), 0),
+                        new ClickTracker.Clicks(0, List.of(), two, Optional.empty(), 0),
+                        new ClickTracker.Clicks(0, click, List.of(), Optional.of(BOTH), 0),
+                        new ClickTracker.Clicks(0, click, List.of(), Optional.empty(), 1)))
+                .map(ClickTracker.Clicks::leaveExtentOpen)
+                .containsExactly(true, false, false, false, false);
+    }
+
     private List<Integer> visited(int from, FrameRange range, IntPredicate seen) {
         SamMask seed = drawn(from, HORSE);
         Propagation propagation =
