@@ -59,13 +59,18 @@ public final class ActivityBoundary {
         }
     }
 
+    /** The failure by which a worker that stops leaves a step to another one. */
+    public static ApplicationFailure workerStopping() {
+        return ApplicationFailure.newBuilder()
+                .setType(RetryPolicy.WORKER_STOPPING)
+                .setMessage("the worker stops; another one goes on")
+                .setNextRetryDelay(Duration.ofMillis(100))
+                .build();
+    }
+
     private static RuntimeException stopped(StepStoppedException e) {
         if (e.reason() == StepStoppedException.Reason.DRAINING) {
-            return ApplicationFailure.newBuilder()
-                    .setType(RetryPolicy.WORKER_STOPPING)
-                    .setMessage("the worker stops; another one goes on")
-                    .setNextRetryDelay(Duration.ofMillis(100))
-                    .build();
+            return workerStopping();
         }
         // Temporal tells a cancelled activity from a failed one by its own exception.
         return e.getCause() instanceof ActivityCompletionException cause ? cause : e;

@@ -68,13 +68,14 @@ final class Signals {
      * store that does not answer. What was not finished counts as killed, which every step can bear.
      */
     static final class GraceLimit implements AutoCloseable {
-        /** What is said of a worker that did not drain in time. */
+        /** What is said of a worker that could neither finish its steps nor hand them back. */
         static final String TOO_LATE =
-                "flowcut: worker stopped before all running steps had ended; they go on elsewhere";
+                "flowcut: worker stopped before all running steps had ended; they go on elsewhere after their heartbeat timeout";
 
         private final Duration grace;
         private final PrintWriter err;
         private Optional<Thread> limit = Optional.empty();
+        private volatile boolean drained;
 
         /** @param grace from {@link #begin} on */
         GraceLimit(Duration grace, PrintWriter err) {
@@ -89,6 +90,11 @@ final class Signals {
             thread.start();
         }
 
+        /** No step depends on this process any more, so that an end at the limit is no failure. */
+        void drained() {
+            drained = true;
+        }
+
         private void end() {
             try {
                 Thread.sleep(grace.toMillis());
@@ -96,8 +102,10 @@ final class Signals {
                 // All ended in time.
                 return;
             }
-            err.println(TOO_LATE);
-            Runtime.getRuntime().halt(ExitCode.FAILED);
+            if (!drained) {
+                err.println(TOO_LATE);
+            }
+            Runtime.getRuntime().halt(drained ? ExitCode.DONE : ExitCode.FAILED);
         }
 
         /** Everything has ended. */

@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.run.StopSignal;
+import io.flowcut.worker.service.FlowCutWorker.Drained;
 import io.flowcut.worker.service.RemoteService;
 import io.flowcut.worker.service.WorkerProcess;
 import io.flowcut.worker.service.WorkerQueue;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Option;
             "Run the steps of jobs on a Temporal service until a signal stops the worker.",
             "",
             "At SIGTERM or Ctrl-C the worker takes no further work, finishes its chunks and ends within"
-                    + " worker.gracePeriod seconds. What it has not finished by then goes to another worker."
+                    + " worker.gracePeriod seconds. What it has not finished by then goes to another worker at once."
         },
         footer = {
             "",
@@ -26,10 +27,13 @@ import picocli.CommandLine.Option;
             "  flowcut worker --temporal localhost:7233 --set storage.uri=/shared/flowcut",
             "  flowcut worker --queues cpu --set storage.uri=/shared/flowcut",
             "",
-            "Exit codes: 0 drained, 1 failed or not drained in time, 2 usage."
+            "Exit codes: 0 stopped, 1 failed or could not hand its steps back, 2 usage."
         })
 final class WorkerCommand extends BaseCommand {
     private static final long LOOK_MILLISECONDS = 200;
+
+    /** Steps are handed back even where the grace period is shorter than that takes. */
+    private static final int LEAST_GRACE_SECONDS = 5;
 
     @Option(
             names = "--queues",
@@ -63,7 +67,8 @@ final class WorkerCommand extends BaseCommand {
         Set<WorkerQueue> polled = WorkerQueue.parse(queues);
         StopSignal stop = new StopSignal();
         new Signals(stop, terminal().err(), Signals.DRAINING).install();
-        Duration grace = Duration.ofSeconds(loaded.worker().gracePeriod());
+        Duration grace =
+                Duration.ofSeconds(Math.max(LEAST_GRACE_SECONDS, loaded.worker().gracePeriod()));
         try (Signals.GraceLimit limit = new Signals.GraceLimit(grace, terminal().err());
                 Observability observability = Observability.start(loaded.metrics(), environment());
                 RemoteService service = temporal.connect(environment(), observability);
@@ -79,9 +84,15 @@ final class WorkerCommand extends BaseCommand {
                 idle = untilIdle > 0 && worker.idleFor(Duration.ofSeconds(untilIdle));
             }
             limit.begin();
-            boolean drained = worker.drain();
-            terminal().err().println(drained ? "flowcut: worker stopped" : Signals.GraceLimit.TOO_LATE);
-            return drained ? ExitCode.DONE : ExitCode.FAILED;
+            Drained drained = worker.drain();
+            if (drained == Drained.ABANDONED) {
+                terminal().err().println(Signals.GraceLimit.TOO_LATE);
+                return ExitCode.FAILED;
+            }
+            limit.drained();
+            note("worker stopped"
+                    + (drained == Drained.HANDED_BACK ? "; its unfinished steps go to other workers" : ""));
+            return ExitCode.DONE;
         }
     }
 }

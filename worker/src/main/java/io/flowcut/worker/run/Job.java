@@ -168,7 +168,8 @@ public final class Job {
                         () -> failIfFull(diskFull.get()));
                 if (result.isEmpty()) {
                     boolean drained =
-                            worker.drain(Duration.ofSeconds(config.worker().gracePeriod()));
+                            worker.drain(Duration.ofSeconds(config.worker().gracePeriod()))
+                                    == FlowCutWorker.Drained.FINISHED;
                     listener.note("stopped" + (drained ? "" : " before all running steps had ended")
                             + "; the same command resumes from what is finished");
                 }

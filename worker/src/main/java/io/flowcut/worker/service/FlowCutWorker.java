@@ -18,7 +18,21 @@ import java.util.function.Consumer;
 
 /** Polls task queues and runs the workflows and activities, with a factory of its own. */
 public final class FlowCutWorker implements AutoCloseable {
+    /** For the results of steps that ended at the last moment, which an interruption would keep from the service. */
+    private static final Duration LAST_RESULTS = Duration.ofMillis(500);
+
+    /** What became of the steps that ran when a worker was told to stop. */
+    public enum Drained {
+        /** All of them have ended. */
+        FINISHED,
+        /** Some had not ended in time; another worker can begin them at once. */
+        HANDED_BACK,
+        /** The service could not be told of those; they go on after their heartbeat timeout. */
+        ABANDONED
+    }
+
     private final WorkerFactory factory;
+    private final UnfinishedSteps unfinished;
     private final QueueWorkers workers = new QueueWorkers();
 
     /**
@@ -39,7 +53,7 @@ public final class FlowCutWorker implements AutoCloseable {
     /**
      * @param queues shared task queues that it polls
      * @param version version of the program in a Worker Deployment; empty: without versions
-     * @param outer wrap every workflow and activity, the first outermost
+     * @param outer wrap every workflow and activity, the last outermost
      */
     FlowCutWorker(
             WorkflowClient client,
@@ -50,6 +64,8 @@ public final class FlowCutWorker implements AutoCloseable {
             Steps steps) {
         List<WorkerInterceptor> interceptors = new ArrayList<>(outer);
         interceptors.addAll(workers.interceptors());
+        unfinished = new UnfinishedSteps(client);
+        interceptors.add(unfinished);
         factory = WorkerFactory.newInstance(
                 client,
                 WorkerFactoryOptions.newBuilder()
@@ -75,17 +91,24 @@ public final class FlowCutWorker implements AutoCloseable {
 
     /**
      * Begins no further chunk, finishes those that were begun here, then stops polling and finishes what runs. A leg of a
-     * training ends with its next heartbeat.
+     * training ends with its next heartbeat. What has not ended in time is handed back to the service.
      *
      * @param grace how long to wait for all that
-     * @return whether all of them ended in time
      */
-    public boolean drain(Duration grace) {
+    public Drained drain(Duration grace) {
         long end = System.nanoTime() + grace.toNanos();
         workers.finishChunks(end);
         factory.shutdown();
         factory.awaitTermination(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
-        return factory.isTerminated();
+        if (factory.isTerminated()) {
+            return Drained.FINISHED;
+        }
+        boolean idle = workers.idleFor(Duration.ZERO);
+        if (!unfinished.handBack()) {
+            return Drained.ABANDONED;
+        }
+        factory.awaitTermination(LAST_RESULTS.toMillis(), TimeUnit.MILLISECONDS);
+        return idle ? Drained.FINISHED : Drained.HANDED_BACK;
     }
 
     /** Begins to stop. That takes half a second even where nothing runs, which {@link #close} waits for. */

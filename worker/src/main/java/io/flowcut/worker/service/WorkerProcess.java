@@ -19,7 +19,7 @@ import java.util.TreeSet;
 
 /** A worker on a Temporal service with what a process of its own needs: store and readiness. */
 public final class WorkerProcess implements AutoCloseable {
-    /** Of the grace period: for uploads that are at work, and the end of the connections. */
+    /** Of the grace period: for handing steps back, uploads that are at work, and the end of the connections. */
     private static final Duration CLOSING = Duration.ofSeconds(5);
 
     private final RemoteService service;
@@ -94,11 +94,9 @@ public final class WorkerProcess implements AutoCloseable {
 
     /**
      * Takes no further work and waits for the steps at work, so long that {@link #close} still ends within {@code
-     * worker.gracePeriod}.
-     *
-     * @return whether all of them ended in time
+     * worker.gracePeriod}. Those that have not ended by then are handed back.
      */
-    public boolean drain() {
+    public FlowCutWorker.Drained drain() {
         observability.draining();
         Duration grace = Duration.ofSeconds(config.worker().gracePeriod());
         Duration half = grace.dividedBy(2);
@@ -109,7 +107,10 @@ public final class WorkerProcess implements AutoCloseable {
     public void close() {
         readiness.close();
         worker.close();
-        steps.close();
+        // To free a network under a step that could not be interrupted would crash the process.
+        if (worker.idleFor(Duration.ZERO)) {
+            steps.close();
+        }
         storage.close();
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class GraceLimitTest {
-    /** A process that goes on for longer than its grace period of half a second; an argument says that all has ended. */
+    /** A process that goes on for longer than its grace period of half a second; the argument says how far it got. */
     static final class Lasting {
         private Lasting() {}
 
@@ -24,7 +24,10 @@ class GraceLimitTest {
             Signals.GraceLimit limit = new Signals.GraceLimit(
                     Duration.ofMillis(500), new PrintWriter(System.err, true, StandardCharsets.UTF_8));
             limit.begin();
-            if (arguments.length > 0) {
+            if (arguments[0].equals("drained")) {
+                limit.drained();
+            }
+            if (arguments[0].equals("closed")) {
                 limit.close();
                 Thread.sleep(1500);
             } else {
@@ -34,20 +37,19 @@ class GraceLimitTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aProcessThatHasNotEndedAfterItsGracePeriodIsEnded(boolean closed) throws Exception {
+    @ValueSource(strings = {"busy", "drained", "closed"})
+    void aProcessThatHasNotEndedAfterItsGracePeriodIsEnded(String state) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 Lasting.class.getName()));
-        if (closed) {
-            command.add("closed");
-        }
+        command.add(state);
+        boolean busy = state.equals("busy");
         Process process = new ProcessBuilder(command).start();
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).isEqualTo(closed ? ExitCode.DONE : ExitCode.FAILED);
+        assertThat(process.exitValue()).isEqualTo(busy ? ExitCode.FAILED : ExitCode.DONE);
         String said = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(said.contains(Signals.GraceLimit.TOO_LATE)).isEqualTo(!closed);
+        assertThat(said.contains(Signals.GraceLimit.TOO_LATE)).isEqualTo(busy);
     }
 }

@@ -14,6 +14,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.api.history.v1.ActivityTaskStartedEventAttributes;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
+import io.temporal.client.WorkflowStub;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -181,6 +182,19 @@ final class Cluster implements AutoCloseable {
             }
         }
         return steps;
+    }
+
+    /** Waits until a worker runs a step of this type for a video of a job. */
+    void awaitRunning(String job, String video, String type) throws InterruptedException {
+        while (client.fetchHistory(job).getEvents().stream()
+                .noneMatch(HistoryEvent::hasChildWorkflowExecutionStartedEventAttributes)) {
+            Thread.sleep(20);
+        }
+        WorkflowStub workflow = client.newUntypedWorkflowStub(WorkflowIds.video(job, video));
+        while (workflow.describe().getRawDescription().getPendingActivitiesList().stream()
+                .noneMatch(step -> step.getActivityType().getName().equals(type) && step.hasLastHeartbeatTime())) {
+            Thread.sleep(20);
+        }
     }
 
     /** Whether a job has not ended, by the service's own word: no worker is asked. */

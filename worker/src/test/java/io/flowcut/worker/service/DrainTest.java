@@ -148,7 +148,7 @@ class DrainTest {
             WorkflowClient.start(chunks::label);
             begun.await();
 
-            assertThat(worker.drain(Duration.ofSeconds(20))).isTrue();
+            assertThat(worker.drain(Duration.ofSeconds(20))).isEqualTo(FlowCutWorker.Drained.FINISHED);
             assertThat(labelled).hasValue(1);
             others.shutdownNow();
         }
@@ -181,7 +181,7 @@ class DrainTest {
             steps.begun.await();
 
             assertThat(worker.idleFor(Duration.ZERO)).isFalse();
-            assertThat(worker.drain(Duration.ofSeconds(20))).isTrue();
+            assertThat(worker.drain(Duration.ofSeconds(20))).isEqualTo(FlowCutWorker.Drained.FINISHED);
             assertThat(steps.finished).hasValue(1);
             assertThat(worker.idleFor(Duration.ZERO)).isTrue();
         }

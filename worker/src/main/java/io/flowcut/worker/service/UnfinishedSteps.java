@@ -1,0 +1,136 @@
+package io.flowcut.worker.service;
+
+import com.google.protobuf.ByteString;
+import io.flowcut.activities.step.ActivityBoundary;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.temporal.activity.ActivityExecutionContext;
+import io.temporal.activity.ActivityInfo;
+import io.temporal.api.workflowservice.v1.RespondActivityTaskFailedRequest;
+import io.temporal.client.WorkflowClient;
+import io.temporal.client.WorkflowClientOptions;
+import io.temporal.common.interceptors.ActivityInboundCallsInterceptor;
+import io.temporal.common.interceptors.ActivityInboundCallsInterceptorBase;
+import io.temporal.common.interceptors.WorkerInterceptorBase;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands the running steps of a worker that stops back to the service, which would otherwise notice only after their heartbeat
+ * timeout. The steps are not asked, because one that is inside a network cannot be interrupted. Thread-safe.
+ */
+final class UnfinishedSteps extends WorkerInterceptorBase {
+    private static final Duration ANSWER = Duration.ofSeconds(4);
+    private static final Logger log = LoggerFactory.getLogger(UnfinishedSteps.class);
+
+    private final WorkflowClient client;
+    private final Set<ActivityExecutionContext> running = new HashSet<>();
+    private boolean leaving;
+
+    UnfinishedSteps(WorkflowClient client) {
+        this.client = client;
+    }
+
+    /**
+     * Hands back the steps that run, and refuses those that still arrive.
+     *
+     * @return whether the service was told of all of them
+     */
+    boolean handBack() {
+        Deadline deadline = Deadline.after(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+        boolean told = true;
+        for (ActivityExecutionContext step : leave()) {
+            told &= handBack(step.getInfo(), deadline);
+        }
+        return told;
+    }
+
+    private boolean handBack(ActivityInfo step, Deadline deadline) {
+        WorkflowClientOptions options = client.getOptions();
+        try {
+            client.getWorkflowServiceStubs()
+                    .blockingStub()
+                    .withDeadline(deadline)
+                    .respondActivityTaskFailed(RespondActivityTaskFailedRequest.newBuilder()
+                            .setNamespace(options.getNamespace())
+                            .setIdentity(options.getIdentity())
+                            .setTaskToken(ByteString.copyFrom(step.getTaskToken()))
+                            .setFailure(
+                                    options.getDataConverter().exceptionToFailure(ActivityBoundary.workerStopping()))
+                            .build());
+            log.info("handed back {} of {}", step.getActivityType(), step.getWorkflowId());
+            return true;
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
+                // The service has given this attempt up already.
+                return true;
+            }
+            log.warn("cannot hand back {} of {}: {}", step.getActivityType(), step.getWorkflowId(), e.getMessage());
+            return false;
+        }
+    }
+
+    private synchronized List<ActivityExecutionContext> leave() {
+        leaving = true;
+        List<ActivityExecutionContext> steps = List.copyOf(running);
+        running.clear();
+        return steps;
+    }
+
+    private synchronized void begin(ActivityExecutionContext step) {
+        if (leaving) {
+            throw ActivityBoundary.workerStopping();
+        }
+        running.add(step);
+    }
+
+    /** Whether the step was handed back meanwhile; the SDK then reports nothing of it. */
+    private synchronized boolean end(ActivityExecutionContext step) {
+        boolean handedBack = !running.remove(step);
+        if (handedBack) {
+            step.doNotCompleteOnReturn();
+        }
+        return handedBack;
+    }
+
+    @Override
+    public ActivityInboundCallsInterceptor interceptActivity(ActivityInboundCallsInterceptor next) {
+        return new ActivityInboundCallsInterceptorBase(next) {
+            private @Nullable ActivityExecutionContext context;
+
+            @Override
+            public void init(ActivityExecutionContext given) {
+                context = given;
+                super.init(given);
+            }
+
+            @Override
+            public ActivityOutput execute(ActivityInput input) {
+                ActivityExecutionContext step = Objects.requireNonNull(context);
+                begin(step);
+                ActivityOutput output;
+                try {
+                    output = super.execute(input);
+                } catch (RuntimeException | Error e) {
+                    if (!end(step)) {
+                        throw e;
+                    }
+                    log.debug(
+                            "{} has ended after it was handed back",
+                            step.getInfo().getActivityType());
+                    return new ActivityOutput(null);
+                }
+                end(step);
+                return output;
+            }
+        };
+    }
+}

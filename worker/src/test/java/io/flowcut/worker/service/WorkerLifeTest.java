@@ -1,0 +1,51 @@
+package io.flowcut.worker.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.worker.run.Outputs;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A worker in a process of its own on a real Temporal server, as a cluster sees it. */
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Tag("slow")
+class WorkerLifeTest {
+    /** Longer than the test may take: a step that is not handed back never goes on. */
+    private static final String NO_TIMEOUT = "chunk.heartbeatTimeout=600";
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void aBusyWorkerThatIsToldToStopExitsWithZeroAndAnotherGoesOnAtOnce() throws Exception {
+        Path videos = Cluster.videos(folder, 1, 32);
+        try (RealTemporal server = RealTemporal.start(folder);
+                Cluster cluster = new Cluster(server, folder)) {
+            ProgramProcess leaving = cluster.worker("--set", "worker.gracePeriod=0");
+            String job = cluster.submit(videos, "--set", NO_TIMEOUT, "--set", "chunk.frames=32");
+            cluster.awaitRunning(job, "video-0", "EstimateFlow");
+
+            assertThat(leaving.terminate(60)).as(leaving::err).isZero();
+            assertThat(leaving.err())
+                    .contains("handed back EstimateFlow", "its unfinished steps go to other workers")
+                    .doesNotContain("CancellationException", "Activity failure");
+
+            ProgramProcess next = cluster.worker();
+            Cluster.Run result = cluster.result(job);
+            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(next.terminate(60)).as(next::err).isZero();
+
+            Path undisturbed = folder.resolve("undisturbed");
+            Cluster.Run run = Cluster.run(
+                    Map.of("FLOWCUT_STORAGE_SCRATCH", folder.resolve("scratch").toString()),
+                    Cluster.quick("label", videos.toString(), "--out", undisturbed.toString(), "--name", "t"));
+            assertThat(run.exitCode()).as(run.err()).isZero();
+            assertThat(Outputs.labelDigests(cluster.out())).isEqualTo(Outputs.labelDigests(undisturbed));
+        }
+    }
+}
