@@ -5,10 +5,14 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.temporal.api.enums.v1.TaskQueueType;
+import io.temporal.api.taskqueue.v1.TaskQueue;
 import io.temporal.api.workflowservice.v1.DescribeNamespaceRequest;
+import io.temporal.api.workflowservice.v1.DescribeTaskQueueRequest;
 import io.temporal.client.WorkflowClient;
 import io.temporal.serviceclient.WorkflowServiceStubs;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 
@@ -67,6 +71,29 @@ public final class RemoteService implements TemporalService {
     private static String reason(StatusRuntimeException e) {
         Throwable cause = ExceptionUtils.getRootCause(e);
         return cause == e ? String.valueOf(e.getStatus().getDescription()) : String.valueOf(cause.getMessage());
+    }
+
+    /**
+     * Why a worker can get no work from a task queue; empty when it can. The service's own health check would not tell, for that is
+     * answered by its front end alone.
+     */
+    Optional<String> trouble(String taskQueue) {
+        try {
+            stubs.blockingStub()
+                    .withDeadlineAfter(CONNECT.toMillis(), TimeUnit.MILLISECONDS)
+                    .describeTaskQueue(DescribeTaskQueueRequest.newBuilder()
+                            .setNamespace(connection.namespace())
+                            .setTaskQueue(TaskQueue.newBuilder().setName(taskQueue))
+                            .setTaskQueueType(TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY)
+                            .build());
+            return Optional.empty();
+        } catch (StatusRuntimeException e) {
+            return switch (e.getStatus().getCode()) {
+                // It refuses this question, not the work.
+                case PERMISSION_DENIED, RESOURCE_EXHAUSTED, UNIMPLEMENTED -> Optional.empty();
+                default -> Optional.ofNullable(refused(e).getMessage());
+            };
+        }
     }
 
     /** How the service is reached. */

@@ -54,6 +54,8 @@ public final class WorkerProcess implements AutoCloseable {
         ArtifactStore store = storage.artifacts();
         readiness = new WorkerReadiness(storage);
         observability.require("worker", readiness::trouble);
+        String polled = queues.iterator().next().taskQueue();
+        observability.require("temporal", () -> service.trouble(polled));
         observability.requireStorage(options, store);
         List<WorkerInterceptor> interceptors = new ArrayList<>(observability.workerInterceptors());
         interceptors.add(readiness.interceptor());

@@ -3,6 +3,10 @@ package io.flowcut.worker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.worker.run.Outputs;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +50,39 @@ class WorkerLifeTest {
                     Cluster.quick("label", videos.toString(), "--out", undisturbed.toString(), "--name", "t"));
             assertThat(run.exitCode()).as(run.err()).isZero();
             assertThat(Outputs.labelDigests(cluster.out())).isEqualTo(Outputs.labelDigests(undisturbed));
+        }
+    }
+
+    @Test
+    void aWorkerIsReadyOnlyWhileTemporalAnswers() throws Exception {
+        try (RealTemporal server = RealTemporal.start(folder);
+                Cluster cluster = new Cluster(server, folder)) {
+            int port = RealTemporal.freePort();
+            ProgramProcess worker = cluster.worker("--set", "metrics.port=" + port);
+            await(port, "/readyz", 200);
+
+            server.kill();
+            assertThat(await(port, "/readyz", 503))
+                    .contains("temporal: the Temporal service at " + server.address() + " does not answer");
+            await(port, "/healthz", 200);
+
+            server.start();
+            await(port, "/readyz", 200);
+            assertThat(worker.terminate(60)).as(worker::err).isZero();
+        }
+    }
+
+    /** Waits until a probe has this status; returns its text. */
+    private static String await(int port, String path, int status) throws Exception {
+        HttpClient http = HttpClient.newHttpClient();
+        HttpRequest probe = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .build();
+        while (true) {
+            HttpResponse<String> answer = http.send(probe, HttpResponse.BodyHandlers.ofString());
+            if (answer.statusCode() == status) {
+                return answer.body();
+            }
+            Thread.sleep(100);
         }
     }
 }
