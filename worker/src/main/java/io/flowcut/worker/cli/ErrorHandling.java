@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import ch.qos.logback.classic.Level;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -33,10 +34,7 @@ final class ErrorHandling {
         boolean known = exception instanceof FlowCutException;
         String message = known ? exception.getMessage() : "internal error: " + exception + " (--debug shows where)";
         int exitCode = known ? ExitCode.of(((FlowCutException) exception).type()) : ExitCode.FAILED;
-        report(message, exitCode, has(parsed, "--json"));
-        if (has(parsed, "--debug")) {
-            exception.printStackTrace(terminal.err());
-        }
+        report(message, has(parsed, "--debug") ? exception : null, exitCode, has(parsed, "--json"));
         return exitCode;
     }
 
@@ -50,12 +48,25 @@ final class ErrorHandling {
             message.append("; did you mean ").append(near.get(0)).append('?');
         }
         message.append(" (").append(name).append(" --help)");
-        report(message.toString(), ExitCode.USAGE, Arrays.asList(arguments).contains("--json"));
+        report(
+                message.toString(),
+                null,
+                ExitCode.USAGE,
+                Arrays.asList(arguments).contains("--json"));
         return ExitCode.USAGE;
     }
 
-    private void report(@Nullable String message, int exitCode, boolean json) {
-        terminal.note(FlowCutException.oneLine(message));
+    /** @param traced the exception whose stack trace is shown */
+    private void report(@Nullable String message, @Nullable Exception traced, int exitCode, boolean json) {
+        String line = FlowCutException.oneLine(message);
+        if (Messages.areJson()) {
+            terminal.err().print(JsonLog.line(Messages.LOGGER, Level.ERROR, "flowcut: " + line, traced));
+        } else {
+            terminal.note(line);
+            if (traced != null) {
+                traced.printStackTrace(terminal.err());
+            }
+        }
         if (json) {
             Map<String, Object> result = new LinkedHashMap<>();
             result.put("state", "failed");

@@ -3,7 +3,6 @@ package io.flowcut.worker.cli;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.filter.ThresholdFilter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -13,6 +12,7 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import io.flowcut.worker.config.LogConfig;
 import java.nio.file.Path;
+import java.util.logging.Handler;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -24,9 +24,6 @@ final class Logging {
 
     private static final String CONSOLE = "console";
 
-    /** Property of the logger context that says to write JSON. */
-    private static final String JSON = "flowcut.json";
-
     /** The HTTP library inside MLflow's client. A level lasts only as long as somebody holds its logger. */
     private static final java.util.logging.Logger MLFLOW_HTTP =
             java.util.logging.Logger.getLogger("org.mlflow_project");
@@ -37,6 +34,7 @@ final class Logging {
     static void install(boolean debug) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
+        Messages.asJson(false);
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(debug ? Level.INFO : Level.WARN);
         Logger ours = context.getLogger("io.flowcut");
@@ -65,10 +63,10 @@ final class Logging {
      */
     static void format(LogConfig config) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        if (!config.json() || context.getProperty(JSON) != null) {
+        if (!config.json() || Messages.areJson()) {
             return;
         }
-        context.putProperty(JSON, "true");
+        Messages.asJson(true);
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.detachAppender(CONSOLE);
         context.getLogger("io.flowcut").detachAppender(CONSOLE);
@@ -77,6 +75,11 @@ final class Logging {
         console.setTarget("System.err");
         start(console, context, PATTERN);
         root.addAppender(console);
+        for (Handler handler : java.util.logging.Logger.getLogger("").getHandlers()) {
+            handler.setFormatter(new JsonLog.OfJavaLogging());
+        }
+        Thread.setDefaultUncaughtExceptionHandler(
+                (thread, thrown) -> root.error("the thread {} has failed", thread.getName(), thrown));
     }
 
     /** Adds the log file of a run, replacing that of the last one. */
@@ -93,7 +96,7 @@ final class Logging {
     }
 
     private static void start(OutputStreamAppender<ILoggingEvent> appender, LoggerContext context, String pattern) {
-        Encoder<ILoggingEvent> encoder = context.getProperty(JSON) == null ? lines(pattern) : new JsonEncoder();
+        Encoder<ILoggingEvent> encoder = Messages.areJson() ? new JsonLog() : lines(pattern);
         encoder.setContext(context);
         encoder.start();
         appender.setContext(context);

@@ -5,6 +5,7 @@ import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.tracking.RunTracking;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -87,8 +88,11 @@ public final class RootCommand extends BaseCommand {
      * @param environment environment variables
      * @param pipeline carries out the steps of a run
      */
-    public static CommandLine commandLine(Terminal terminal, Map<String, String> environment, Pipeline pipeline) {
-        ErrorHandling errors = new ErrorHandling(terminal);
+    public static CommandLine commandLine(Terminal streams, Map<String, String> environment, Pipeline pipeline) {
+        Messages.asJson(false);
+        Terminal terminal =
+                new Terminal(streams.out(), new PrintWriter(new Messages(streams.err()), true), streams.interactive());
+        ErrorHandling errors = new ErrorHandling(streams);
         return new CommandLine(new RootCommand(terminal, environment, pipeline))
                 .registerConverter(Path.class, text -> SpelledPath.onDisk(Path.of(text)))
                 .setOut(terminal.out())

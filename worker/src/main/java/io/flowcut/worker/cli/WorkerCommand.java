@@ -78,7 +78,9 @@ final class WorkerCommand extends BaseCommand {
             if (makeCurrent) {
                 worker.makeCurrent();
             }
-            terminal().out().println("worker ready: " + worker.description());
+            // A container's log has both streams.
+            terminal().out().print(Messages.formatted("worker ready: " + worker.description()));
+            terminal().out().flush();
             boolean idle = false;
             while (!idle && !stop.await(LOOK_MILLISECONDS)) {
                 idle = untilIdle > 0 && worker.idleFor(Duration.ofSeconds(untilIdle));

@@ -42,6 +42,8 @@ public final class ProgramProcess implements AutoCloseable {
                 // The tests' own process has verified the same classes, and each start would do it again.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
+                // The program's own, not that of another module's tests.
+                "-Dlogback.configurationFile=logback.xml",
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 main));

@@ -2,12 +2,17 @@ package io.flowcut.worker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.worker.run.Outputs;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +75,61 @@ class WorkerLifeTest {
             await(port, "/readyz", 200);
             assertThat(worker.terminate(60)).as(worker::err).isZero();
         }
+    }
+
+    @Test
+    void everyLineOfAJsonLogIsAnObjectWithItsMessageFilledIn() throws Exception {
+        try (RealTemporal server = RealTemporal.start(folder);
+                Cluster cluster = new Cluster(server, folder)) {
+            ProgramProcess worker = cluster.worker("--set", "log.format=json");
+            Cluster.Run result = cluster.result(cluster.submit(Cluster.videos(folder, 1, 4)));
+            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(worker.terminate(60)).as(worker::err).isZero();
+
+            List<JsonNode> lines = jsonLines(worker.out() + worker.err());
+            assertThat(lines)
+                    .extracting(line -> line.get("message").asText())
+                    .noneMatch(message -> message.contains("{}"))
+                    .anyMatch(message -> message.startsWith("worker ready: "))
+                    .contains("flowcut: worker stopped");
+            assertThat(lines).anySatisfy(line -> {
+                assertThat(line.path("arguments")).isNotEmpty();
+                assertThat(line.get("message").asText())
+                        .contains(line.get("arguments").get(0).asText());
+            });
+
+            ProgramProcess refused = cluster.beginWorker("--set", "log.format=json", "--queues", "\"none\"\\");
+            assertThat(refused.waitFor(60)).isEqualTo(2);
+            assertThat(jsonLines(refused.err())).singleElement().satisfies(line -> {
+                assertThat(line.get("level").asText()).isEqualTo("ERROR");
+                assertThat(line.get("message").asText()).contains("none");
+            });
+        }
+    }
+
+    /** Reads a log, whose lines must have the released fields. */
+    private static List<JsonNode> jsonLines(String log) throws Exception {
+        ObjectMapper strict = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        List<JsonNode> lines = new ArrayList<>();
+        for (String text : log.lines().toList()) {
+            JsonNode line = strict.readTree(text);
+            assertThat(line.fieldNames())
+                    .toIterable()
+                    .as(text)
+                    .contains(
+                            "sequenceNumber",
+                            "timestamp",
+                            "nanoseconds",
+                            "level",
+                            "threadName",
+                            "loggerName",
+                            "context",
+                            "mdc",
+                            "message",
+                            "throwable");
+            lines.add(line);
+        }
+        return lines;
     }
 
     /** Waits until a probe has this status; returns its text. */
