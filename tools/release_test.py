@@ -24,6 +24,8 @@ VERSION = re.search("<revision>(.*)</revision>", (ROOT / "pom.xml").read_text())
 EXAMPLES = run_commands.blocks(ROOT / "docs/applications.md")
 # The image's runtime has no compiler and none of the JDK's other tools.
 JRE = ROOT / "worker/target/image/rootfs/opt/java"
+QUICK = "-XX:TieredStopAtLevel=1"
+NO_ACCOUNT = 54321
 
 # "What is public" of docs/applications.md, as japicmp's filters.
 PUBLIC = [
@@ -83,11 +85,13 @@ class ReleaseTest(unittest.TestCase):
         tools.mkdir()
         for name in ("dirname", "head", "locale", "readlink", "sed"):
             (tools / name).symlink_to(shutil.which(name))
-        (tools / "java").symlink_to(JRE / "bin/java")
+        # A copy, since other users may not be let into the checkout.
+        shutil.copytree(JRE, cls.folder / "jre", ignore_dangling_symlinks=True)
+        cls.folder.chmod(0o755)
+        (tools / "java").symlink_to(cls.folder / "jre/bin/java")
         home = cls.folder / "home"
         home.mkdir()
-        java = f"-XX:TieredStopAtLevel=1 -Duser.home={home}"
-        cls.bare = {"PATH": str(tools), "HOME": str(home), "FLOWCUT_JAVA_OPTS": java}
+        cls.bare = {"PATH": str(tools), "HOME": str(home), "FLOWCUT_JAVA_OPTS": QUICK}
 
         cls.flowcut("demo", "--frames", "6", "--size", "160x120", "--quiet", "--out", "demo")
         frames = next(path for path in sorted((cls.folder / "demo").rglob("frames")) if path.is_dir())
@@ -108,6 +112,48 @@ class ReleaseTest(unittest.TestCase):
         self.assertFalse((JRE / "bin/javac").exists())
         self.flowcut("label", "videos/clip.mp4", "--out", "labels", "--quiet")
         self.assert_labelled(self.folder / "labels")
+        self.assertTrue(list((self.folder / "home/.cache/flowcut/javacpp").rglob("libonnxruntime.so")))
+
+    def without_account(self, name, command, **variables):
+        """Runs as `docker run --user` does, in a new folder that `{}` stands for; returns that folder."""
+        if os.getuid() != 0:
+            self.skipTest("only root can take another user id")
+        folder = self.folder / name
+        folder.mkdir()
+        os.chown(folder, NO_ACCOUNT, NO_ACCOUNT)
+        self.addCleanup(shutil.rmtree, folder)
+        variables = {key: value.format(folder) for key, value in variables.items()}
+        environment = self.bare | {"HOME": "/"} | variables
+        done = run(*command, cwd=folder, env=environment, user=NO_ACCOUNT, group=NO_ACCOUNT, extra_groups=[])
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertFalse((folder / "?").exists())
+        return folder
+
+    def test_plain_java_unpacks_all_engines_into_xdg_cache_home(self):
+        command = [self.folder / "bin/java", QUICK, "-jar", self.program / f"flowcut-worker-{VERSION}.jar", "doctor"]
+        folder = self.without_account("xdg", command, XDG_CACHE_HOME="{}/cache", HOME="{}/home")
+        self.assertEqual([path.name for path in folder.iterdir()], ["cache"])
+        for library in ("javacpp/**/libavcodec.so*", "javacpp/**/libonnxruntime.so", "djl/**/libtorch_cpu.so"):
+            self.assertTrue(list((folder / "cache/flowcut").glob(library)), library)
+
+    def test_a_user_without_account_and_home_can_label(self):
+        command = [self.program / "flowcut", "label", self.folder / "videos/clip.mp4", "--out", "labels", "--quiet"]
+        folder = self.without_account("homeless", command, FLOWCUT_JAVA_OPTS=QUICK + " -Djava.io.tmpdir={}")
+        self.assert_labelled(folder / "labels")
+        self.assertTrue((folder / f"flowcut-cache-{NO_ACCOUNT}/javacpp").is_dir())
+
+    def test_models_in_the_home_of_the_account_are_still_found(self):
+        # That is where the last release stored them. The property stands in for an account with this home.
+        account = self.folder / "account"
+        with zipfile.ZipFile(self.program / f"lib/flowcut-activities-{VERSION}.jar") as jar:
+            jar.extractall(account, [name for name in jar.namelist() if name.startswith("model/fusion/")])
+        (account / ".cache/flowcut/models").mkdir(parents=True)
+        (account / "model/fusion").rename(account / ".cache/flowcut/models/flowcut-fusion")
+        environment = self.bare | {"FLOWCUT_JAVA_OPTS": f"{QUICK} -Duser.home={account}"}
+        done = run(self.program / "flowcut", "models", "list", "--json", env=environment)
+        listed = json.loads(done.stdout.splitlines()[-1])
+        self.assertEqual(listed["cache"], str(self.folder / "home/.cache/flowcut/models"))
+        self.assertEqual([model["name"] for model in listed["models"]], ["flowcut-fusion"])
 
     def test_the_documented_application_runs_on_the_maven_repository_alone(self):
         self.assertFalse(run_commands.answers(7233), "another Temporal server has the port")

@@ -1,11 +1,13 @@
 package io.flowcut.worker;
 
 import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.natives.UserCache;
 import io.flowcut.worker.cli.RootCommand;
 import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.request.RequestPipeline;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.StandardPipeline;
+import io.flowcut.workflows.error.FlowCutException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +38,12 @@ public final class FlowCut {
     }
 
     public static void main(String[] arguments) {
+        try {
+            UserCache.replaceMissingHome();
+            UserCache.holdLibraries();
+        } catch (FlowCutException e) {
+            // Many commands need no cache. One that does asks for it again, and reports this.
+        }
         NativeLibraries.skipBuildsForGpus();
         if (arguments.length > 2 && List.of("label", "predict").contains(arguments[0])) {
             // The first step would wait for them, and a processor is free while the command is read.

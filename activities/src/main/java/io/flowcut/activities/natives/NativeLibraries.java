@@ -74,6 +74,7 @@ public final class NativeLibraries {
      * @throws FlowCutException of type NativeLibrary when the libraries are not there for this machine
      */
     public static void load() {
+        UserCache.holdLibraries();
         Pictures.LIBRARIES.require();
     }
 

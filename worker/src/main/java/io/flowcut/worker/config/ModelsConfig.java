@@ -2,6 +2,7 @@ package io.flowcut.worker.config;
 
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.natives.UserCache;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import java.nio.file.Path;
@@ -24,9 +25,10 @@ public record ModelsConfig(
 
     /** The cache, with the default resolved on this machine. */
     public ModelCache open() {
-        return new ModelCache(
-                cache.isEmpty()
-                        ? Path.of(System.getProperty("user.home"), ".cache", "flowcut", "models")
-                        : Path.of(cache));
+        return cache.isEmpty()
+                ? new ModelCache(
+                        UserCache.folder().resolve("models"),
+                        UserCache.ofAccount().resolve("models"))
+                : new ModelCache(Path.of(cache));
     }
 }

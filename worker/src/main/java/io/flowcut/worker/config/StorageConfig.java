@@ -1,5 +1,6 @@
 package io.flowcut.worker.config;
 
+import io.flowcut.activities.natives.UserCache;
 import io.flowcut.activities.storage.Redaction;
 import io.flowcut.activities.storage.StorageOptions;
 import io.flowcut.workflows.config.Settings;
@@ -141,11 +142,6 @@ public record StorageConfig(
     }
 
     private Path scratchFolder() {
-        if (!scratch.isBlank()) {
-            return Path.of(scratch);
-        }
-        String xdg = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
-        Path home = xdg.isBlank() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(xdg);
-        return home.resolve("flowcut").resolve("scratch");
+        return scratch.isBlank() ? UserCache.folder().resolve("scratch") : Path.of(scratch);
     }
 }

@@ -56,7 +56,7 @@ public final class Mask2Former implements Trainable {
         if (name.isEmpty()) {
             return Optional.empty();
         }
-        Path folder = name.contains("/") ? Path.of(name) : cache.root().resolve(name);
+        Path folder = name.contains("/") ? Path.of(name) : cache.locate(name);
         Path file = Files.isDirectory(folder) ? folder.resolve(ModelDescription.WEIGHTS) : folder;
         if (!Files.isRegularFile(file)) {
             throw new FlowCutException(ErrorType.MISSING_MODEL, "network.weights: " + name + ": no file " + file);

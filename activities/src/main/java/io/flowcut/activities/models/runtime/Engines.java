@@ -7,18 +7,18 @@ import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtProvider;
 import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.natives.UserCache;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * DJL's engines, set up so that DJL neither downloads anything nor reports to its authors. An engine is loaded when it is
- * first asked for; PyTorch then unpacks its libraries (430 MB) into {@code ~/.cache/flowcut/djl} once a machine, unless
+ * first asked for; PyTorch then unpacks its libraries (430 MB) into the {@link UserCache} once a machine, unless
  * {@code DJL_CACHE_DIR} names another folder.
  *
  * <p>The settings are those of the process, as DJL reads them from system properties. Thread-safe.
@@ -31,7 +31,6 @@ public final class Engines {
 
     public static final List<String> ALL = List.of(ONNX_RUNTIME, PYTORCH);
 
-    private static final String CACHE_PROPERTY = "DJL_CACHE_DIR";
     private static final String GRAPH_OPTIMIZER = "ai.djl.pytorch.graph_optimizer";
 
     private final int threads;
@@ -60,12 +59,7 @@ public final class Engines {
         // Each graph has threads of its own, so the pools of the process would only be idle.
         System.setProperty("ai.djl.onnxruntime.num_threads", "1");
         System.setProperty("ai.djl.onnxruntime.num_interop_threads", "1");
-        if (System.getenv(CACHE_PROPERTY) == null && System.getProperty(CACHE_PROPERTY) == null) {
-            System.setProperty(
-                    CACHE_PROPERTY,
-                    Path.of(System.getProperty("user.home"), ".cache", "flowcut", "djl")
-                            .toString());
-        }
+        UserCache.holdLibraries();
     }
 
     public int threads() {

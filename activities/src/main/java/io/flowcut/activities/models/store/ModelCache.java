@@ -14,10 +14,17 @@ import java.util.stream.Stream;
  */
 public final class ModelCache {
     private final Path root;
+    private final Path earlier;
 
     /** @param root need not exist yet */
     public ModelCache(Path root) {
+        this(root, root);
+    }
+
+    /** @param earlier another root, whose models are found as well; nothing is written there */
+    public ModelCache(Path root, Path earlier) {
         this.root = root;
+        this.earlier = earlier;
     }
 
     public Path root() {
@@ -26,10 +33,21 @@ public final class ModelCache {
 
     /** The folder of the model of this name, which need not exist. */
     public Path folder(String name) {
+        return root.resolve(checked(name));
+    }
+
+    private static String checked(String name) {
         if (!ModelCard.isName(name)) {
             throw new FlowCutException(ErrorType.MISSING_MODEL, "model " + name + ": not a name of a model");
         }
-        return root.resolve(name);
+        return name;
+    }
+
+    /** Where a file or folder of this name lies; below the root when it lies nowhere. */
+    public Path locate(String name) {
+        Path here = root.resolve(name);
+        Path there = earlier.resolve(name);
+        return !Files.exists(here) && Files.exists(there) ? there : here;
     }
 
     /**
@@ -47,7 +65,7 @@ public final class ModelCache {
         if (nameOrPath.contains("/")) {
             return ModelFolder.open(Path.of(nameOrPath));
         }
-        Path folder = folder(nameOrPath);
+        Path folder = locate(checked(nameOrPath));
         if (!Files.isDirectory(folder)) {
             List<String> names = names();
             throw new FlowCutException(
@@ -71,6 +89,15 @@ public final class ModelCache {
 
     /** Names of the folders that look like models, sorted. */
     public List<String> names() {
+        return Stream.of(root, earlier)
+                .distinct()
+                .flatMap(each -> names(each).stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static List<String> names(Path root) {
         if (!Files.isDirectory(root)) {
             return List.of();
         }
@@ -78,7 +105,6 @@ public final class ModelCache {
             return folders.filter(ModelFolder::isModelFolder)
                     .map(folder -> folder.getFileName().toString())
                     .filter(ModelCard::isName)
-                    .sorted()
                     .toList();
         } catch (IOException e) {
             throw new FlowCutException(ErrorType.MISSING_MODEL, root + ": cannot be listed: " + e.getMessage(), e);

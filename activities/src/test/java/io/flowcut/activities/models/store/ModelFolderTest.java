@@ -163,6 +163,19 @@ class ModelFolderTest {
         assertThatThrownBy(() -> cache.find("..")).hasMessageContaining("not a name");
     }
 
+    @Test
+    void modelsInTheEarlierPlaceAreFoundUntilTheCacheHasTheirName() throws IOException {
+        ModelCache cache = new ModelCache(folder.resolve("cache"), folder.resolve("earlier"));
+        for (Path model : List.of(folder.resolve("earlier/b"), cache.folder("b"))) {
+            Files.createDirectories(model);
+            Files.write(model.resolve(ModelFolder.CARD), features().json());
+            Files.writeString(model.resolve("model.pt"), "abc");
+            assertThat(cache.names()).containsExactly("b");
+            assertThat(cache.find("b").path()).isEqualTo(model);
+            assertThat(cache.folder("b")).isEqualTo(folder.resolve("cache/b"));
+        }
+    }
+
     /** A file of version 1, as NumPy writes it. */
     private static byte[] npy(long[] shape, float[] values) {
         StringBuilder axes = new StringBuilder();
