@@ -15,6 +15,7 @@ import tarfile
 import tempfile
 import unittest
 import zipfile
+from xml.etree import ElementTree
 
 import run_commands
 from run_commands import ROOT
@@ -24,6 +25,7 @@ VERSION = re.search("<revision>(.*)</revision>", (ROOT / "pom.xml").read_text())
 EXAMPLES = run_commands.blocks(ROOT / "docs/applications.md")
 # The image's runtime has no compiler and none of the JDK's other tools.
 JRE = ROOT / "worker/target/image/rootfs/opt/java"
+MODULES = ("workflows", "mlflow", "activities", "worker")
 QUICK = "-XX:TieredStopAtLevel=1"
 NO_ACCOUNT = 54321
 
@@ -53,6 +55,11 @@ INTERNAL = "io.flowcut.workflows.dataset.LabellingControls#videoEnded(io.flowcut
 
 def run(*command, **options):
     return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600, **options)
+
+
+def machine(header):
+    """The format, word size and processor in the first bytes of an ELF file."""
+    return header[:5], header[18:20]
 
 
 def compare(old, new):
@@ -155,6 +162,116 @@ class ReleaseTest(unittest.TestCase):
         self.assertEqual(listed["cache"], str(self.folder / "home/.cache/flowcut/models"))
         self.assertEqual([model["name"] for model in listed["models"]], ["flowcut-fusion"])
 
+    def test_the_archive_names_every_third_party_with_its_licence(self):
+        text = (self.program / "THIRD-PARTY.txt").read_text()
+        listed = re.findall(r"^  [\w.-]+:([\w.-]+):(\S+) .*\n +\S", text, re.MULTILINE)
+        names = ("flowcut-", *(f"{name}-{version}" for name, version in listed))
+        self.assertEqual([jar.name for jar in self.program.rglob("*.jar") if not jar.name.startswith(names)], [])
+        self.assertNotIn("Unknown license", text)
+        for licence in re.findall(r"licenses/[\w.-]+\.txt", text):
+            self.assertTrue((self.program / licence).exists(), licence)
+
+    def test_ffmpeg_has_the_licence_that_the_archive_states(self):
+        [path] = self.program.glob("lib/ffmpeg-*-linux-*.jar")
+        with zipfile.ZipFile(path) as jar:
+            [library] = [name for name in jar.namelist() if "/libavutil.so" in name]
+            self.assertTrue(b"license: LGPL version 3 or later" in jar.read(library))
+        for name in ("NOTICE", "THIRD-PARTY.txt"):
+            words = " ".join((self.program / name).read_text().split())
+            self.assertRegex(words, "FFmpeg.{0,60} under the GNU Lesser General Public License, version 3")
+
+    def test_our_jars_have_the_licence_and_the_notice(self):
+        jars = list(self.program.rglob("flowcut-*.jar"))
+        self.assertEqual(len(jars), len(MODULES))
+        for path in jars:
+            with zipfile.ZipFile(path) as jar:
+                for name in ("LICENSE", "NOTICE"):
+                    self.assertEqual(jar.read(f"META-INF/{name}"), (self.program / name).read_bytes(), path.name)
+
+    def test_the_archive_has_native_code_for_its_own_platform_alone(self):
+        with open(JRE / "bin/java", "rb") as java:
+            own = machine(java.read(20))
+        found = []
+        for path in self.program.rglob("*.jar"):
+            with zipfile.ZipFile(path) as jar:
+                for name in jar.namelist():
+                    if re.search(r"\.(so[.\d]*|dll|dylib|jnilib|a)$", name):
+                        with jar.open(name) as library:
+                            self.assertEqual(machine(library.read(20)), own, f"{path.name}: {name}")
+                        self.assertNotRegex(name, "(?i)bsd|sunos")
+                        found.append(name)
+        for library in ("onnxruntime.so", "tokenizers", "djl_torch", "jnidispatch", "tcnative", "epoll", "jlinenative"):
+            self.assertTrue(any(library in name for name in found), library)
+
+    def test_the_documents_of_the_archive_have_no_dead_links(self):
+        links = [
+            page.parent / target
+            for page in self.program.rglob("*.md")
+            for target in re.findall(r"]\(([^):#\s]+)[)#]", page.read_text())
+        ]
+        self.assertTrue(links)
+        self.assertEqual([link for link in links if not link.exists()], [])
+
+    def repository(self):
+        """Maven's options for a local repository with the libraries of others, but no FlowCut installed here."""
+        local, known = self.folder / "m2", pathlib.Path.home() / ".m2/repository"
+        if not local.exists():
+            (local / "io").mkdir(parents=True)
+            for path in {*known.glob("*"), *known.glob("io/*")} - {known / "io", known / "io/flowcut"}:
+                (local / path.relative_to(known)).symlink_to(path)
+        return f"{QUICK} -Dmaven.repo.local={local}"
+
+    def test_applications_get_the_jackson_that_flowcut_is_tested_with(self):
+        jackson = re.search("<jackson.version>(.*)</jackson.version>", (ROOT / "pom.xml").read_text())[1]
+        [example] = ["\n".join(block.commands) for block in EXAMPLES if block.file == "app/pom.xml"]
+        environment = os.environ | {"MAVEN_REPOSITORY": (RELEASE / "maven").as_uri(), "MAVEN_OPTS": self.repository()}
+        for module in ("workflows", "worker"):
+            pom = self.folder / f"uses-{module}.xml"
+            pom.write_text(example.replace("flowcut-worker", f"flowcut-{module}"))
+            goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:list"
+            done = run(ROOT / "mvnw", "-B", "-ntp", "-f", pom, goal, env=environment)
+            self.assertEqual(done.returncode, 0, done.stdout)
+            versions = dict(re.findall(r"com\.fasterxml\.jackson\.\w+:([\w-]+):jar:([\d.]+)", done.stdout))
+            # The annotations have no patch releases.
+            self.assertEqual(versions.pop("jackson-annotations"), jackson.rsplit(".", 1)[0], module)
+            self.assertEqual(set(versions.values()), {jackson}, versions)
+
+    def test_the_poms_name_no_publisher_unless_one_is_given(self):
+        poms = list((RELEASE / "maven").rglob("*.pom"))
+        self.assertEqual(len(poms), len(MODULES) + 1)
+        for pom in poms:
+            self.assertNotIn("${publisher", pom.read_text())
+
+    @unittest.skipUnless(shutil.which("gpg"), "needs GnuPG")
+    def test_a_publisher_can_complete_and_sign_the_pom_for_maven_central(self):
+        folder = self.folder / "central"
+        (folder / "keys").mkdir(0o700, parents=True)
+        shutil.copy(ROOT / "pom.xml", folder)
+        for module in MODULES:
+            (folder / module).mkdir()
+            shutil.copy(ROOT / module / "pom.xml", folder / module)
+        keys = os.environ | {"GNUPGHOME": str(folder / "keys")}
+        self.addCleanup(run, "gpgconf", "--kill", "gpg-agent", env=keys)
+        made = run("gpg", "--batch", "--passphrase", "", "--quick-generate-key", "Test", "ed25519", env=keys)
+        self.assertEqual(made.returncode, 0, made.stdout)
+        command = [ROOT / "mvnw", "-q", "-B", "-N", "-Pcentral", "-Dspotless.check.skip", "-Dmaven.install.skip"]
+        command += [f"-DaltDeploymentRepository=folder::{(folder / 'maven').as_uri()}", "deploy"]
+        self.assertIn("publisher.url", run(*command, cwd=folder, env=keys).stdout)
+
+        given = {
+            "url": "https://example.com/flowcut",
+            "git": "https://example.com/flowcut.git",
+            "name": "Test",
+            "email": "test@example.com",
+        }
+        done = run(*command, *(f"-Dpublisher.{key}={value}" for key, value in given.items()), cwd=folder, env=keys)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        [pom] = (folder / "maven").rglob("*.pom")
+        self.assertEqual(run("gpg", "--verify", f"{pom}.asc", pom, env=keys).returncode, 0)
+        paths = ("url", "scm/connection", "developers/developer/name", "developers/developer/email")
+        found = [ElementTree.parse(pom).findtext("{*}" + path.replace("/", "/{*}")) for path in paths]
+        self.assertEqual(found, [given["url"], "scm:git:" + given["git"], given["name"], given["email"]])
+
     def test_the_documented_application_runs_on_the_maven_repository_alone(self):
         self.assertFalse(run_commands.answers(7233), "another Temporal server has the port")
         for block in EXAMPLES:
@@ -165,21 +282,16 @@ class ReleaseTest(unittest.TestCase):
         shutil.copytree(ROOT / ".mvn/wrapper", self.folder / ".mvn/wrapper")
         (self.folder / "temporal").symlink_to(os.environ["TEMPORAL_CLI"])
 
-        # Other projects' libraries need no second download, but no FlowCut that was installed here may stand in.
-        local, known = self.folder / "m2", pathlib.Path.home() / ".m2/repository"
-        (local / "io").mkdir(parents=True)
-        for path in {*known.glob("*"), *known.glob("io/*")} - {known / "io", known / "io/flowcut"}:
-            (local / path.relative_to(known)).symlink_to(path)
         environment = {
             "PATH": f"{self.folder}:{os.environ['PATH']}",
             "MAVEN_REPOSITORY": (RELEASE / "maven").as_uri(),
-            "MAVEN_OPTS": f"-XX:TieredStopAtLevel=1 -Dmaven.repo.local={local}",
+            "MAVEN_OPTS": self.repository(),
         }
         [block] = [block for block in EXAMPLES if "release_test.py" in block.why]
         problem = run_commands.run_block(block.commands, self.folder, os.environ | environment)
         self.assertIsNone(problem, problem)
         self.assert_labelled(self.folder / "out/java")
-        self.assertTrue((local / f"io/flowcut/flowcut-worker/{VERSION}/flowcut-worker-{VERSION}.jar").exists())
+        self.assertTrue((self.folder / f"m2/io/flowcut/flowcut-worker/{VERSION}/flowcut-worker-{VERSION}.jar").exists())
 
     def test_programs_for_the_last_release_still_compile_and_link(self):
         done = compare(self.last, self.program)
@@ -207,7 +319,7 @@ class ReleaseTest(unittest.TestCase):
             self.assertTrue(package in PUBLIC or f"{package}.{name}" in PUBLIC, f"{package}.{name} is not public")
 
     def test_every_jar_has_its_sources_and_javadoc(self):
-        for module in ("workflows", "mlflow", "activities", "worker"):
+        for module in MODULES:
             for kind, ending in (("sources", ".java"), ("javadoc", ".html")):
                 name = f"flowcut-{module}/{VERSION}/flowcut-{module}-{VERSION}-{kind}.jar"
                 with zipfile.ZipFile(RELEASE / "maven/io/flowcut" / name) as jar:
@@ -224,9 +336,10 @@ class ReleaseTest(unittest.TestCase):
             )
 
     def test_the_bill_of_materials_lists_every_jar_of_the_archive_and_is_in_the_image(self):
-        text = (RELEASE / "flowcut-sbom.json").read_text()
-        self.assertEqual((JRE.parent / "flowcut/flowcut-sbom.json").read_text(), text)
-        bill = json.loads(text)
+        bill = json.loads((RELEASE / "flowcut-sbom.json").read_text())
+        # The image is a build of its own, so the checksums of our jars may differ.
+        of_image = json.loads((JRE.parent / "flowcut/flowcut-sbom.json").read_text())
+        self.assertCountEqual(*([component["purl"] for component in each["components"]] for each in (bill, of_image)))
         self.assertEqual((bill["specVersion"], bill["metadata"]["component"]["version"]), ("1.6", VERSION))
         listed = tuple(f"{component['name']}-{component['version']}" for component in bill["components"])
         self.assertEqual([jar.name for jar in self.program.rglob("*.jar") if not jar.name.startswith(listed)], [])

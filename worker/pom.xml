@@ -38,6 +38,15 @@
       <groupId>io.temporal</groupId>
       <artifactId>temporal-envconfig</artifactId>
     </dependency>
+    <!-- It brings an older Jackson, and applications do not inherit the versions that the parent manages. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-toml</artifactId>
+    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
@@ -231,6 +240,16 @@
     <!-- The program to unpack and start, with all engines: ./mvnw -Prelease -Dmaven.test.skip=true package -->
     <profile>
       <id>release</id>
+      <!-- For the list of third parties: the archive has PyTorch beside the class path. -->
+      <dependencies>
+        <dependency>
+          <groupId>ai.djl.pytorch</groupId>
+          <artifactId>pytorch-native-cpu</artifactId>
+          <version>${pytorch.version}</version>
+          <classifier>${pytorch.platform}</classifier>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -240,6 +259,42 @@
               <execution>
                 <id>pytorch</id>
                 <phase>prepare-package</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>licences</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>files-of-the-archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <arguments>
+                    <argument>src/main/assembly/ArchiveFiles.java</argument>
+                    <argument>${maven.multiModuleProjectDirectory}</argument>
+                    <argument>${project.build.directory}/lib</argument>
+                    <argument>${native.platform}</argument>
+                    <argument>${project.build.directory}/archive</argument>
+                  </arguments>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -12,11 +12,22 @@
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>flowcut</include>
-        <include>README.md</include>
-        <include>CHANGELOG.md</include>
-        <include>docs/**</include>
-        <include>LICENSE</include>
-        <include>NOTICE</include>
+      </includes>
+    </fileSet>
+    <!-- Libraries and documents, from ArchiveFiles.java. -->
+    <fileSet>
+      <directory>${project.build.directory}/archive</directory>
+      <outputDirectory>/</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/src/main/assembly/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/generated-sources/license</directory>
+      <outputDirectory>/</outputDirectory>
+      <includes>
+        <include>THIRD-PARTY.txt</include>
       </includes>
     </fileSet>
     <fileSet>
@@ -24,7 +35,6 @@
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>${project.build.finalName}.jar</include>
-        <include>lib/**</include>
         <include>engines/**</include>
       </includes>
     </fileSet>
