@@ -205,6 +205,19 @@ class MotCommandsTest extends CommandTest {
     }
 
     @Test
+    void aSideThatHasTheClassZeroCountsItsListFromZero() throws IOException {
+        text("one/a.txt", rows(1, 1, 1, 0, 3) + rows(2, 3, 1, 0, 3));
+        text("zero/a.txt", rows(1, 0, 1, 0, 3) + rows(2, 2, 1, 0, 3));
+        text("one/labels.txt", "person\nbicycle\ncar\n");
+        text("zero/classes.txt", "person\nbicycle\ncar\n");
+
+        for (String name : List.of("person", "car")) {
+            assertPerfect(1, "one", "zero", "--class", name);
+            assertPerfect(1, "zero", "one", "--class", name);
+        }
+    }
+
+    @Test
     void theCarsOfMotsAreScoredAgainstItsCars() throws IOException {
         String masks = "1 1001 1 6 8 " + box(0, 0, 2, 2).compressed() + "\n1 2001 2 6 8 "
                 + box(4, 0, 2, 2).compressed() + "\n";

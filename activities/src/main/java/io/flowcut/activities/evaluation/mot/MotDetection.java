@@ -25,6 +25,10 @@ record MotDetection(
         return new MotDetection(id, category, ignored, box.left(), box.top(), box.width(), box.height(), mask);
     }
 
+    MotDetection withCategory(String other) {
+        return new MotDetection(id, other, ignored, left, top, width, height, mask);
+    }
+
     Rle pixels() {
         return Objects.requireNonNull(mask);
     }

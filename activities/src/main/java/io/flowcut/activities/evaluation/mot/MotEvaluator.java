@@ -91,6 +91,7 @@ public final class MotEvaluator {
                 pairs);
         describe(truths.values(), masks, first, classes);
 
+        int firstClass = MotText.firstClass(found.values());
         Map<String, MotScores> scores = new LinkedHashMap<>();
         truths.forEach((name, truth) -> {
             String partner = Objects.requireNonNull(partners.get(name));
@@ -99,7 +100,7 @@ public final class MotEvaluator {
                     : Objects.requireNonNull(found.get(partner));
             Preprocessing rules = new Preprocessing(name, masks, classes.benchmark(), classes.in(truth));
             requireFit(truth, tracks, rules);
-            Predicate<MotDetection> wanted = wanted(truth, tracks, classes);
+            Predicate<MotDetection> wanted = wanted(truth, tracks, firstClass, classes);
             IntUnaryOperator place = places(truth, tracks, first);
             Overlaps overlaps = new Overlaps();
             frames(truth, tracks, first, info).forEach(frame -> {
@@ -214,10 +215,11 @@ public final class MotEvaluator {
     }
 
     /** Which predictions count. */
-    private Predicate<MotDetection> wanted(Sequence truth, Sequence found, ScoredClasses classes) {
+    private Predicate<MotDetection> wanted(Sequence truth, Sequence found, int firstClass, ScoredClasses classes) {
         Optional<Set<String>> wanted = options.category()
                 .map(name -> found.text()
-                        ? classes.inPredictions(name, MotFolders.classes(found.source(), predicted), truth, found)
+                        ? classes.inPredictions(
+                                name, MotFolders.classes(found.source(), predicted), firstClass, truth, found)
                         : Set.of(name));
         if (wanted.isEmpty() && classes.benchmark() && found.text() && found.masks()) {
             // TrackEval reads one class of a MOTS file alone.

@@ -9,6 +9,7 @@ import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.mask.Rle;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +25,14 @@ final class MotText {
     private static final List<String> NUMBERS =
             IntStream.rangeClosed(1, 2000).mapToObj(Integer::toString).toList();
 
+    private static final String ZERO = "0";
+
     private final Path file;
     private final SortedMap<Integer, List<MotDetection>> frames = new TreeMap<>();
     private final Map<String, Integer> categories = new TreeMap<>();
     private final Set<FrameSize> sizes = new HashSet<>();
     private final Set<Boolean> masks = new HashSet<>();
+    private int unnumbered;
 
     private MotText(Path file) {
         this.file = file;
@@ -42,6 +46,10 @@ final class MotText {
                 files,
                 NUMBERS,
                 label -> Objects.requireNonNull(texts.get(label.image().name())).add(label));
+        // The reader gives no class for a 0. Beside rows with classes it is one: detectors count them from 0.
+        if (texts.values().stream().anyMatch(text -> text.unnumbered > 0 && !text.categories.isEmpty())) {
+            texts.values().forEach(MotText::numberFromZero);
+        }
         Map<String, Sequence> sequences = new TreeMap<>();
         texts.forEach((name, text) -> sequences.put(name, text.sequence()));
         return sequences;
@@ -83,10 +91,23 @@ final class MotText {
         if (!ignored && category != null) {
             categories.merge(category, 1, Integer::sum);
         }
+        unnumbered += !ignored && category == null ? 1 : 0;
         masks.add(mask != null);
         if (image.width() > 0) {
             sizes.add(new FrameSize(image.width(), image.height()));
         }
+    }
+
+    private void numberFromZero() {
+        frames.values().forEach(rows -> rows.replaceAll(row -> row.category() == null ? row.withCategory(ZERO) : row));
+        if (unnumbered > 0) {
+            categories.put(ZERO, unnumbered);
+        }
+    }
+
+    /** The number of the first line of a class list in a set that was read. */
+    static int firstClass(Collection<Sequence> set) {
+        return set.stream().anyMatch(one -> one.categories().containsKey(ZERO)) ? 0 : 1;
     }
 
     private Sequence sequence() {

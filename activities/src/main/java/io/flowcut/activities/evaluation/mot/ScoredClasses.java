@@ -25,6 +25,7 @@ final class ScoredClasses {
     private final Collection<Sequence> sequences;
     private final boolean masks;
     private final Map<Path, List<String>> lists = new HashMap<>();
+    private final int first;
     private final boolean benchmark;
 
     /** Names or numbers; empty for all. */
@@ -40,7 +41,8 @@ final class ScoredClasses {
                     .filter(Sequence::text)
                     .forEach(one -> lists.put(one.source(), MotFolders.classes(one.source(), root)));
         }
-        benchmark = info && lists.values().stream().allMatch(this::fitsBenchmark);
+        first = MotText.firstClass(sequences);
+        benchmark = info && first == 1 && lists.values().stream().allMatch(this::fitsBenchmark);
         chosen = options.truthCategories().isEmpty() ? choose(options.category()) : options.truthCategories();
         options.truthCategories().forEach(this::requireUsed);
     }
@@ -65,7 +67,7 @@ final class ScoredClasses {
             boolean classes =
                     sequences.stream().anyMatch(one -> !one.categories().isEmpty());
             boolean listed = lists.values().stream()
-                    .anyMatch(list -> !numbers(name, list).isEmpty());
+                    .anyMatch(list -> !numbers(name, list, first).isEmpty());
             // Many sets have the layout of MOTChallenge and other classes, whereas those of MOTS are a part of its
             // format.
             if (classes && (listed || (masks && isUsed(name)))) {
@@ -105,19 +107,20 @@ final class ScoredClasses {
         return wanted.isEmpty()
                 ? Optional.empty()
                 : Optional.of(wanted.stream()
-                        .flatMap(name -> numbers(name, names(truth)).stream())
+                        .flatMap(name -> numbers(name, names(truth), first).stream())
                         .collect(Collectors.toSet()));
     }
 
     /** The numbers of a class in predictions that are text. Without a class list, they are those of the ground truth or of the format. */
-    Set<String> inPredictions(String name, List<String> list, Sequence truth, Sequence predicted) {
+    Set<String> inPredictions(String name, List<String> list, int firstClass, Sequence truth, Sequence predicted) {
         List<String> usual = predicted.masks() ? MOTS_CLASSES : MotLabels.CLASSES;
-        return numbers(name, !list.isEmpty() ? list : list(truth).isEmpty() ? usual : list(truth));
+        List<String> names = list.isEmpty() ? list(truth) : list;
+        return names.isEmpty() ? numbers(name, usual, 1) : numbers(name, names, firstClass);
     }
 
     /** The numbers of the scored classes in predictions of MOTS text, which has other numbers than boxes have. */
     Set<String> inMots(Sequence truth) {
-        return in(truth).filter(any -> masks).orElse(numbers(PEDESTRIAN, MOTS_CLASSES));
+        return in(truth).filter(any -> masks).orElse(numbers(PEDESTRIAN, MOTS_CLASSES, 1));
     }
 
     private List<String> list(Sequence truth) {
@@ -125,11 +128,14 @@ final class ScoredClasses {
     }
 
     private List<String> names(Sequence truth) {
-        return !list(truth).isEmpty() ? list(truth) : masks ? MOTS_CLASSES : benchmark ? MotLabels.CLASSES : List.of();
+        if (!list(truth).isEmpty() || first == 0) {
+            return list(truth);
+        }
+        return masks ? MOTS_CLASSES : benchmark ? MotLabels.CLASSES : List.of();
     }
 
     /** Of a name or of a number. A person is a pedestrian where the names do not tell the two apart. */
-    private static Set<String> numbers(String name, List<String> names) {
+    private static Set<String> numbers(String name, List<String> names, int first) {
         boolean exact = names.stream().anyMatch(name::equalsIgnoreCase);
         if (!exact && name.matches("(class-)?\\d+")) {
             return Set.of(name.replace("class-", ""));
@@ -138,7 +144,7 @@ final class ScoredClasses {
                 .filter(i -> exact
                         ? names.get(i).equalsIgnoreCase(name)
                         : name.matches(PEOPLE) && names.get(i).matches(PEOPLE))
-                .mapToObj(i -> Integer.toString(i + 1))
+                .mapToObj(i -> Integer.toString(i + first))
                 .collect(Collectors.toSet());
     }
 
@@ -149,9 +155,9 @@ final class ScoredClasses {
             List<String> names = names(truth);
             Optional<Set<String>> numbers = numbers(wanted, truth);
             truth.categories().forEach((number, count) -> {
-                int line = number.matches("\\d+") ? Integer.parseInt(number) : Integer.MAX_VALUE;
+                int line = number.matches("\\d+") ? Integer.parseInt(number) - first : Integer.MAX_VALUE;
                 if (numbers.map(some -> some.contains(number)).orElse(true) == inside) {
-                    rows.merge(line <= names.size() ? names.get(line - 1) : number, count, Integer::sum);
+                    rows.merge(line < names.size() ? names.get(line) : number, count, Integer::sum);
                 }
             });
         }
