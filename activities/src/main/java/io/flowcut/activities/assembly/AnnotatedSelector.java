@@ -6,7 +6,6 @@ import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
 import io.flowcut.activities.dataset.FrameNames;
 import io.flowcut.activities.dataset.labels.Label;
 import io.flowcut.activities.dataset.labels.LabelFile;
-import io.flowcut.activities.dataset.labels.LabelFolder;
 import io.flowcut.activities.dataset.labels.LabelFormat;
 import io.flowcut.activities.dataset.labels.LabelSet;
 import io.flowcut.activities.dataset.labels.LabelSummary;
@@ -126,9 +125,8 @@ final class AnnotatedSelector {
             if (video.size() > 1) {
                 addVideo(set, video, labels, writer);
             } else if (labels.hasLabels(first)) {
-                video.forEach(
-                        (image, file) -> stills.computeIfAbsent(LabelFolder.entry(file), none -> new ArrayList<>())
-                                .add(image));
+                video.forEach((image, file) -> stills.computeIfAbsent(file.entry(), none -> new ArrayList<>())
+                        .add(image));
             } else {
                 empty++;
             }

@@ -93,6 +93,8 @@ class LabelVariantsTest {
     @Test
     void oneFileShowsHowAllFilesCountTheirClassesAndFrames() {
         job.file("tracks/classes.txt", "person\nbicycle\ncar\n");
+        job.file("tracks/gate.txt", "4,1,11,7,20,12,1,2,1\n");
+        assertThat(classes("tracks", "")).as("ground truth counts from 1").containsExactly("1 bicycle");
         job.file("tracks/gate.txt", "4,1,11,7,20,12,1,2,0.87\n");
         assertThatThrownBy(() -> classes("tracks", ""))
                 .hasMessageContainingAll(

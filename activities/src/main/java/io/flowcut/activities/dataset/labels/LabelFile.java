@@ -1,5 +1,6 @@
 package io.flowcut.activities.dataset.labels;
 
+import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.TextFile;
 import io.flowcut.workflows.error.FlowCutException;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 
 /** A file of a {@link LabelFolder}, wherever it lies: on a disk, in S3 or in a zip. As text, it is what messages call it. */
 public interface LabelFile {
@@ -22,6 +24,11 @@ public interface LabelFile {
 
     /** The file on this machine, for readers that seek in it. That may be a copy. */
     Path path();
+
+    /** As it was listed; only in S3 does that have a time and a stamp. */
+    default FileSystem.Entry entry() {
+        return new FileSystem.Entry(location(), false, size(), Instant.EPOCH, "");
+    }
 
     /** All of a small file. */
     default byte[] bytes() {

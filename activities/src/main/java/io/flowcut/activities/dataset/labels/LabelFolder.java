@@ -1,43 +1,29 @@
 package io.flowcut.activities.dataset.labels;
 
 import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.FileBatches;
 import io.flowcut.activities.storage.FileSystem;
 import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.SpillFile;
-import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.ByteArrayInputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,35 +35,23 @@ public final class LabelFolder implements AutoCloseable {
     static final int LARGEST_IN_MEMORY = 1 << 28;
 
     private static final Logger LOG = LoggerFactory.getLogger(LabelFolder.class);
-    private static final StepKey FETCH = StepKey.of("label files", 1);
-
-    /** Larger files are fetched one by one. */
-    private static final long SMALL = 8 << 20;
-
-    /** LabelMe embeds each image in its file of labels. */
-    private static final Pattern EMBEDDED_IMAGE = Pattern.compile("\"imageData\"\\s*:\\s*\"[^\"]*+\"");
 
     /** Names in the path of a file. MOTChallenge names a video two folders above its file. */
     private static final int LEAST_NAMES = 3;
 
-    /** No file of labels shrinks as much in a zip as one that is made to fill a disk. */
-    private static final long MOST_PACKING = 500;
-
     private final Storage storage;
     private final Location root;
     private final StepProgress progress;
-    private final SpillFile fetched;
+    private final LocalCopies copies;
+    private final RemoteFiles remote;
     private final List<LabelFile> files = new ArrayList<>();
     private final List<ZipFile> zips = new ArrayList<>();
-    private final Map<LabelFile, Path> copies = new HashMap<>();
 
     /** The files of each folder that was listed, by their names. */
     private final Map<String, Map<String, LabelFile>> folders = new HashMap<>();
 
     /** The folders and zips that were listed with all below them. */
     private final List<Location> walked = new ArrayList<>();
-
-    private @Nullable WorkFolder work;
 
     /**
      * @param labels a file or a folder; data.yaml stands for its folder
@@ -86,7 +60,8 @@ public final class LabelFolder implements AutoCloseable {
     LabelFolder(Storage storage, Location labels, StepProgress progress) {
         this.storage = storage;
         this.progress = progress;
-        fetched = new SpillFile(storage.artifacts().spills());
+        copies = new LocalCopies(storage.artifacts().spills(), progress);
+        remote = new RemoteFiles(storage, copies, progress);
         FileSystem.Entry named = storage.files()
                 .stat(labels)
                 .orElseThrow(() -> FlowCutException.badInput(labels.toString(), "no such file or folder"));
@@ -138,7 +113,7 @@ public final class LabelFolder implements AutoCloseable {
         String name = String.join("/", names.subList(first, names.size()));
         return entry.location().path().isPresent()
                 ? new LabelFile.OnDisk(entry.location(), name, entry.size())
-                : new InS3(entry, name);
+                : remote.of(entry, name);
     }
 
     /** The user's file or folder. */
@@ -164,7 +139,8 @@ public final class LabelFolder implements AutoCloseable {
                     .forEach(entry -> {
                         String path = entry.getName().replace('\\', '/').replaceFirst("^(\\.?/)+", "");
                         if (isVisible(path)) {
-                            add(new InZip(opened, entry, zip.location().resolve(path), zip.name() + "/" + path));
+                            add(new ZippedFile(
+                                    opened, entry, zip.location().resolve(path), zip.name() + "/" + path, copies));
                         }
                     });
         } catch (IOException e) {
@@ -191,38 +167,8 @@ public final class LabelFolder implements AutoCloseable {
 
     /** Fetches those of the files that lie in S3, all together. Returns the same files. */
     List<LabelFile> fetch(List<LabelFile> wanted) {
-        Map<FileSystem.Entry, InS3> missing = new LinkedHashMap<>();
-        for (LabelFile file : wanted) {
-            if (file instanceof InS3 remote && remote.offset < 0 && file.size() <= SMALL) {
-                missing.put(remote.entry, remote);
-            }
-        }
-        StepProgress counted = progress.counting("label files fetched", missing.size());
-        AtomicInteger done = new AtomicInteger();
-        FileBatches.read(
-                storage.artifacts(),
-                FETCH,
-                List.copyOf(missing.keySet()),
-                entry -> withoutImage(storage.files().read(entry.location()).orElseThrow(() -> gone(entry.location()))),
-                (entry, content) -> {
-                    Objects.requireNonNull(missing.get(entry)).offset = fetched.append(content);
-                    counted.finished(done.incrementAndGet());
-                });
+        remote.fetch(wanted);
         return wanted;
-    }
-
-    /** In Latin-1 every byte is one character, so all others stay as they are. */
-    private static byte[] withoutImage(byte[] content) {
-        return content.length == 0 || content[0] != '{'
-                ? content
-                : EMBEDDED_IMAGE
-                        .matcher(new String(content, StandardCharsets.ISO_8859_1))
-                        .replaceFirst("\"imageData\": null")
-                        .getBytes(StandardCharsets.ISO_8859_1);
-    }
-
-    private static FlowCutException gone(Location file) {
-        return FlowCutException.storage(file.toString(), "was removed while the labels were read", null);
     }
 
     /** A file among the labels or near them, as data.yaml lies above labels/train. */
@@ -230,10 +176,16 @@ public final class LabelFolder implements AutoCloseable {
         if (isListed(file.parent())) {
             return Optional.ofNullable(in(file.parent()).get(file.name()));
         }
+        return unlessDenied(() -> storage.files().stat(file))
+                .filter(entry -> !entry.folder())
+                .map(entry -> file(entry, 1));
+    }
+
+    /** A user may be allowed to read the named prefix alone. */
+    private static <T> Optional<T> unlessDenied(Supplier<Optional<T>> look) {
         try {
-            return storage.files().stat(file).filter(entry -> !entry.folder()).map(entry -> file(entry, 1));
+            return look.get();
         } catch (FlowCutException e) {
-            // A user may be allowed to read the named prefix alone.
             if (!FileSystem.isDenied(e)) {
                 throw e;
             }
@@ -246,23 +198,15 @@ public final class LabelFolder implements AutoCloseable {
     Map<String, LabelFile> in(Location folder) {
         if (!isListed(folder)) {
             Map<String, LabelFile> found = new HashMap<>();
-            try {
-                if (storage.files()
-                        .stat(folder)
-                        .filter(FileSystem.Entry::folder)
-                        .isPresent()) {
-                    storage.files().list(folder, entry -> {
-                        if (!entry.folder()) {
-                            found.put(entry.location().name(), file(entry, 1));
-                        }
-                    });
-                }
-            } catch (FlowCutException e) {
-                if (!FileSystem.isDenied(e)) {
-                    throw e;
-                }
-                LOG.info("{}", e.getMessage());
-            }
+            unlessDenied(() -> {
+                Optional<FileSystem.Entry> there = storage.files().stat(folder).filter(FileSystem.Entry::folder);
+                there.ifPresent(any -> storage.files().list(folder, entry -> {
+                    if (!entry.folder()) {
+                        found.put(entry.location().name(), file(entry, 1));
+                    }
+                }));
+                return there;
+            });
             folders.put(key(folder), found);
         }
         return folders.getOrDefault(key(folder), Map.of());
@@ -276,157 +220,20 @@ public final class LabelFolder implements AutoCloseable {
                         && walked.stream().anyMatch(above -> key.startsWith(key(above) + "/")));
     }
 
-    /** A file on a disk or in S3 as it was listed. */
-    public static FileSystem.Entry entry(LabelFile file) {
-        return file instanceof InS3 remote
-                ? remote.entry
-                : new FileSystem.Entry(file.location(), false, file.size(), Instant.EPOCH, "");
-    }
-
-    private Path copy(LabelFile file, Source source) {
-        if (copies.containsKey(file)) {
-            return copies.get(file);
-        }
-        work = work == null ? new WorkFolder(storage.artifacts().spills()) : work;
-        Path copy = work.path().resolve(copies.size() + ".copy");
-        LongConsumer copied = progress.countingBytes("of labels copied", file.size());
-        try (InputStream in = source.open();
-                OutputStream out = Files.newOutputStream(copy)) {
-            byte[] buffer = new byte[1 << 16];
-            long total = 0;
-            // A zip may hold more than it says.
-            for (int read = in.read(buffer); read >= 0 && total < file.size(); read = in.read(buffer)) {
-                out.write(buffer, 0, read);
-                total += read;
-                copied.accept(total);
-            }
-        } catch (ZipException | EOFException e) {
-            throw file.unreadable(e);
-        } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be copied to " + copy + ": " + e.getMessage(), e);
-        }
-        copies.put(file, copy);
-        return copy;
-    }
-
-    private interface Source {
-        InputStream open() throws IOException;
-    }
-
     /** A failure that names the user's files in place of their copies. */
     FlowCutException ofOriginals(FlowCutException failure) {
-        String message = String.valueOf(failure.getMessage());
-        for (Map.Entry<LabelFile, Path> copy : copies.entrySet()) {
-            message = message.replace(copy.getValue().toString(), copy.getKey().toString());
-        }
-        return new FlowCutException(failure.type(), message, failure);
+        return copies.ofOriginals(failure);
     }
 
     @Override
     public void close() {
-        try (WorkFolder removed = work;
-                SpillFile forgotten = fetched) {
+        try (copies;
+                remote) {
             for (ZipFile zip : zips) {
                 zip.close();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private final class InS3 implements LabelFile {
-        private final FileSystem.Entry entry;
-        private final String name;
-
-        /** Where its content lies once it is fetched. */
-        private long offset = -1;
-
-        InS3(FileSystem.Entry entry, String name) {
-            this.entry = entry;
-            this.name = name;
-        }
-
-        @Override
-        public Location location() {
-            return entry.location();
-        }
-
-        @Override
-        public String name() {
-            return name;
-        }
-
-        @Override
-        public long size() {
-            return entry.size();
-        }
-
-        @Override
-        public InputStream open() throws IOException {
-            return offset < 0 && size() > SMALL ? Files.newInputStream(path()) : content();
-        }
-
-        private InputStream content() {
-            return offset >= 0
-                    ? new ByteArrayInputStream(fetched.read(offset))
-                    : storage.files().open(location()).orElseThrow(() -> gone(location()));
-        }
-
-        @Override
-        public Path path() {
-            return copy(this, this::content);
-        }
-
-        @Override
-        public String toString() {
-            return location().toString();
-        }
-    }
-
-    private final class InZip implements LabelFile {
-        private final ZipFile zip;
-        private final ZipEntry entry;
-        private final Location location;
-        private final String name;
-
-        InZip(ZipFile zip, ZipEntry entry, Location location, String name) {
-            this.zip = zip;
-            this.entry = entry;
-            this.location = location;
-            this.name = name;
-        }
-
-        @Override
-        public Location location() {
-            return location;
-        }
-
-        @Override
-        public String name() {
-            return name;
-        }
-
-        @Override
-        public long size() {
-            return entry.getSize();
-        }
-
-        @Override
-        public InputStream open() throws IOException {
-            if (size() > LARGEST_IN_MEMORY && size() / MOST_PACKING > entry.getCompressedSize()) {
-                throw broken("unpacks to " + size() + " bytes from " + entry.getCompressedSize());
-            }
-            return zip.getInputStream(entry);
-        }
-
-        @Override
-        public Path path() {
-            return copy(this, this::open);
-        }
-
-        @Override
-        public String toString() {
-            return location.toString();
         }
     }
 }

@@ -79,7 +79,7 @@ record MotClasses(List<String> names, int first, boolean listed, String clause) 
         if (used.last() >= list.names().size()
                 || FROM_ONE.contains(list.fileName())
                 || list.numbered().keySet().iterator().next() == 1
-                || layout.hasMasks()
+                || !layout.hasScores()
                 || file.name().contains("/gt/")) {
             return 1;
         }

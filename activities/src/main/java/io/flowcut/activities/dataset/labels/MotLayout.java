@@ -27,6 +27,7 @@ final class MotLayout {
     private boolean frameZero;
     private boolean someRowCounts;
     private boolean classColumn = true;
+    private boolean scores;
     private int columns;
 
     MotLayout(List<LabelFile> files, StepProgress progress) {
@@ -70,6 +71,7 @@ final class MotLayout {
         normalised &= IntStream.range(2, 6).allMatch(i -> Math.abs(row.number(i)) < NORMALISED);
         boolean counts = row.size() <= FLAG || row.number(FLAG) != 0;
         someRowCounts |= counts;
+        scores |= IntStream.of(FLAG, CLASS + 1).anyMatch(column -> column < row.size() && !isWhole(row, column, 2));
         if (row.size() > CLASS) {
             // With ten columns, MOT15 has a position in the world, and VisDrone a class, a truncation and an occlusion.
             classColumn &= isWhole(row, CLASS, Integer.MAX_VALUE)
@@ -89,6 +91,11 @@ final class MotLayout {
 
     boolean hasMasks() {
         return masks;
+    }
+
+    /** Whether column 7 or 9 has more than flags, as the confidences of a tracker are. */
+    boolean hasScores() {
+        return scores;
     }
 
     boolean isNormalised() {
