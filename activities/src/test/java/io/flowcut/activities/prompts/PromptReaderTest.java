@@ -279,6 +279,8 @@ class PromptReaderTest {
     void whatIsNoLabelsGetsOneLineWithFileAndCause() {
         job.file("bad/gate.txt", MOT + "12,3,left,7,20,12,1,3,1\n");
         assertThatThrownBy(() -> objects("bad")).hasMessageEndingWith("gate.txt line 4: column 3 is not a number");
+        job.file("bad/gate.txt", "N/A,3,11,7,20,12,1,3,1\n" + MOT);
+        assertThatThrownBy(() -> objects("bad")).hasMessageEndingWith("gate.txt line 1: column 1 is not a number");
         job.file("bad/gate.txt", "1,3,\"1,021\",7,20,12\n");
         assertThatThrownBy(() -> objects("bad")).hasMessageEndingWith("line 1: column 3 is not a number");
         job.file("bad/gate.txt", "0 25.5 20 25 20\n");

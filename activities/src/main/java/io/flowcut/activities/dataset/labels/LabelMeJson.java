@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Parses the JSON file of one image, as LabelMe, X-AnyLabeling and supervision write it. */
@@ -37,9 +38,17 @@ final class LabelMeJson {
             shape(shape, width, height)
                     .ifPresentOrElse(
                             read -> parts.add(new LabelMeLabels.Part(label, number, read)),
-                            () -> unread.add(Shape.NO_AREA));
+                            () -> unread.add(
+                                    kind(shape).matches("polygon|line|linestrip")
+                                            ? Shape.NO_AREA
+                                            : "shapes of an unknown type"));
         }
         return new LabelMeLabels.Page(root.value().path("imagePath").asText(""), width, height, parts, unread);
+    }
+
+    private static String kind(JsonPlace shape) {
+        JsonNode type = shape.value().path("shape_type");
+        return type.isTextual() ? type.asText().strip().toLowerCase(Locale.ROOT) : "polygon";
     }
 
     private static int side(JsonPlace side) {
@@ -56,8 +65,7 @@ final class LabelMeJson {
                     return point.elements().stream().mapToDouble(JsonPlace::finite);
                 })
                 .toArray();
-        JsonNode type = shape.value().path("shape_type");
-        String kind = type.isTextual() ? type.asText() : "polygon";
+        String kind = kind(shape);
         if (points.length < (kind.startsWith("point") ? 2 : 4)) {
             return Optional.empty();
         }

@@ -41,6 +41,7 @@ record NumberRow(LabelFile file, int line, List<String> cells) {
             BufferedReader lines = new BufferedReader(new InputStreamReader(in, TextFile.charset(start)));
             int headings = 0;
             boolean begun = false;
+            NumberRow doubtful = null;
             int number = 1;
             for (String line = lines.readLine(); line != null; line = lines.readLine(), number++) {
                 List<String> cells = cells(line);
@@ -48,6 +49,16 @@ record NumberRow(LabelFile file, int line, List<String> cells) {
                     continue;
                 }
                 begun |= cells.size() > 1 && isNumber(cells.get(0)) && isNumber(cells.get(1));
+                if (!begun
+                        && doubtful == null
+                        && cells.size() >= 5
+                        && 2 * cells.stream().filter(NumberRow::isNumber).count() > cells.size()) {
+                    doubtful = new NumberRow(file, number, cells);
+                }
+                // Above other rows, a line of mostly numbers is a damaged row and no heading.
+                if (begun && doubtful != null) {
+                    throw doubtful.broken("column " + (isNumber(doubtful.cells.get(0)) ? 2 : 1) + " is not a number");
+                }
                 if (!begun && heading.isEmpty() && cells.size() >= 6) {
                     heading = cells.stream()
                             .map(cell -> cell.toLowerCase(Locale.ROOT))
