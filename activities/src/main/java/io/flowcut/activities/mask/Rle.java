@@ -33,6 +33,9 @@ public final class Rle {
     private static final int SIGN = 0x10;
     private static final int MORE = 0x20;
 
+    /** Characters of the longest count. */
+    private static final int MOST_GROUPS = 7;
+
     private final int width;
     private final int height;
     /** The runs take less than half of their memory this way. */
@@ -229,7 +232,8 @@ public final class Rle {
     }
 
     private static String compress(int[] runs) {
-        StringBuilder text = new StringBuilder(2 * runs.length);
+        byte[] text = new byte[MOST_GROUPS * runs.length];
+        int length = 0;
         for (int i = 0; i < runs.length; i++) {
             long value = i > 2 ? (long) runs[i] - runs[i - 2] : runs[i];
             boolean more;
@@ -237,10 +241,10 @@ public final class Rle {
                 int bits = (int) (value & BITS);
                 value >>= 5;
                 more = (bits & SIGN) != 0 ? value != -1 : value != 0;
-                text.append((char) (FIRST_CODE + (more ? bits | MORE : bits)));
+                text[length++] = (byte) (FIRST_CODE + (more ? bits | MORE : bits));
             } while (more);
         }
-        return text.toString();
+        return new String(text, 0, length, StandardCharsets.ISO_8859_1);
     }
 
     @JsonProperty("size")
