@@ -1,0 +1,29 @@
+package io.flowcut.activities.training.input;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.matching.Segment;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ClipCanvasTest {
+    private static final int SIDE = 96;
+
+    @Test
+    void objectsThatFindNoRoomAreGreyAndNoBackground() {
+        List<Segment.SegmentObject> objects = IntStream.range(0, 260)
+                .mapToObj(i -> Rle.full(4, 4).placed(i % 19 * 5, i / 19 * 5, SIDE, SIDE))
+                .map(mask -> new Segment.SegmentObject(1, List.of(mask)))
+                .toList();
+        ClipCanvas canvas = new ClipCanvas(1, SIDE, SIDE);
+        canvas.place(
+                new ClipCanvas.Pictures(List.of(new byte[3 * SIDE * SIDE]), SIDE, SIDE, List.of(), null),
+                objects,
+                0,
+                new ClipCanvas.ClipPlacement(false, 1, 0, 0));
+        byte[] rgb = canvas.clip(true).pictures().rgb();
+        assertThat(IntStream.range(0, SIDE * SIDE).filter(i -> rgb[3 * i] != 0)).hasSize((260 - 255) * 16);
+    }
+}
