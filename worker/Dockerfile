@@ -1,80 +1,83 @@
-# syntax=docker/dockerfile:1
-# FlowCut's image where there is a container daemon; worker/image/build.py makes the same for CPUs without one.
+# FlowCut's images, for CPUs and for NVIDIA's GPUs:
 #
-#   docker build -f worker/Dockerfile --target cpu  -t registry.example.com/flowcut:VERSION-cpu .
+#   docker build -f worker/Dockerfile --target cpu  -t registry.example.com/flowcut:VERSION .
 #   docker build -f worker/Dockerfile --target cuda -t registry.example.com/flowcut:VERSION-cuda .
 #
-# Neither target was built where this was written: no daemon, no registry and no GPU was there. CI builds and runs the same
-# file system by worker/image/build.py.
+# tools/image builds this file without a daemon. To pin the bases, give them as debian:12-slim@sha256:DIGEST.
 #
-# Pin the bases before you release: replace each tag by TAG@sha256:DIGEST, as `docker buildx imagetools inspect TAG` prints it
-# (Renovate keeps them up to date from then on). No digest stands here because no registry could be asked when this was
-# written.
+# Whatever is fetched lies in a stage that has no sources, or in Maven's cache, so a change of the sources fetches nothing.
 ARG BUILDER=debian:12-slim
 ARG RUNTIME=debian:12-slim
 
-# The program, its runtime and the bill of materials; MAVEN_ARGUMENTS takes -Pcuda.
-FROM ${BUILDER} AS build
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless curl unzip ca-certificates git \
+FROM ${BUILDER} AS jdk
+# jlink strips native libraries with objcopy, which is in binutils.
+RUN mkdir -p /usr/share/man/man1 && apt-get update \
+    && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils ca-certificates curl unzip \
     && rm -rf /var/lib/apt/lists/*
-WORKDIR /build
-COPY . .
-ARG MAVEN_ARGUMENTS=""
-RUN --mount=type=cache,target=/root/.m2 \
-    ./mvnw -q -B -ntp -Dmaven.test.skip=true -Psupply-chain ${MAVEN_ARGUMENTS} package cyclonedx:makeAggregateBom@bill-of-materials \
-    && ./mvnw -q -B -ntp -f worker dependency:copy@pytorch
+# Debian's JDK only links to its authorities and to the licences.
 RUN jlink --add-modules java.se,jdk.unsupported,jdk.httpserver,jdk.management,jdk.crypto.ec,jdk.crypto.cryptoki,jdk.zipfs,jdk.net,jdk.naming.dns,jdk.localedata \
         --strip-debug --no-header-files --no-man-pages --include-locales en --output /opt/java \
-    && rm -f /opt/java/lib/security/cacerts \
-    && cp -L "$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")/lib/security/cacerts" /opt/java/lib/security/cacerts \
+    && cp --remove-destination /etc/ssl/certs/java/cacerts /opt/java/lib/security/cacerts \
     && /opt/java/bin/java -Xshare:dump
-RUN mkdir -p /opt/flowcut && cp -r worker/target/lib worker/target/engines /opt/flowcut/ \
-    && cp worker/target/flowcut-worker-*.jar /opt/flowcut/flowcut-worker.jar \
-    && cp worker/image/flowcut.args target/flowcut-sbom.json LICENSE /opt/flowcut/ \
-    && find /opt/flowcut -type f -exec touch -d 2026-11-24T00:00:00Z {} +
+WORKDIR /build
 
-FROM build AS build-cuda
-RUN --mount=type=cache,target=/root/.m2 \
-    rm -rf worker/target/lib worker/target/flowcut-worker-*.jar \
-    && ./mvnw -q -B -ntp -Dmaven.test.skip=true -Pcuda package -pl worker -am \
-    && rm -rf /opt/flowcut/lib /opt/flowcut/engines && cp -r worker/target/lib /opt/flowcut/ \
-    && cp worker/target/flowcut-worker-*.jar /opt/flowcut/flowcut-worker.jar \
-    && find /opt/flowcut -type f -exec touch -d 2026-11-24T00:00:00Z {} +
+FROM jdk AS build
+ARG MAVEN_ARGUMENTS=""
+COPY . .
+RUN --mount=type=cache,target=/root/.m2,sharing=locked worker/image/install ${MAVEN_ARGUMENTS}
 
-FROM ${RUNTIME} AS cpu
-RUN apt-get update && apt-get install -y --no-install-recommends libstdc++6 zlib1g libjpeg62-turbo liblcms2-2 \
+FROM jdk AS build-cuda
+ARG MAVEN_ARGUMENTS=""
+COPY . .
+# This image has another PyTorch.
+RUN --mount=type=cache,target=/root/.m2,sharing=locked worker/image/install -Pcuda ${MAVEN_ARGUMENTS} \
+    && rm -r /libraries/engines
+
+FROM ${RUNTIME} AS runtime
+# /data is for a disk that workers share. Any user may write the cache, as under `docker run --user`.
+RUN apt-get update && apt-get install -y --no-install-recommends libstdc++6 zlib1g libjpeg62-turbo liblcms2-2 libudev1 \
     && rm -rf /var/lib/apt/lists/* \
-    && groupadd -g 65532 flowcut && useradd -u 65532 -g 65532 -d /cache -s /usr/sbin/nologin flowcut \
-    && mkdir /cache /models && chown flowcut:flowcut /cache /models
-COPY --from=build /opt/java /opt/java
-COPY --from=build /opt/flowcut /opt/flowcut
-# GKE mounts the NVIDIA driver at /usr/local/nvidia, and leaves it to the image to look there.
-ENV PATH=/opt/java/bin:/usr/bin:/bin HOME=/cache LANG=C.UTF-8 MALLOC_ARENA_MAX=2 OMP_WAIT_POLICY=PASSIVE \
-    OPENCV_LOG_LEVEL=SILENT DJL_CACHE_DIR=/cache/djl LD_LIBRARY_PATH=/usr/local/nvidia/lib64
-# The archive of the program's classes, from a run of it.
-RUN java -XX:ArchiveClassesAtExit=/opt/flowcut/flowcut.jsa -XX:+UseParallelGC -Djava.awt.headless=true -Duser.home=/tmp/c \
-        -Dorg.bytedeco.javacpp.cachedir=/tmp/c/javacpp -jar /opt/flowcut/flowcut-worker.jar demo --frames 4 --size 160x120 \
-        --quiet --set metrics.port=9464 --out /tmp/demo && rm -rf /tmp/*
-USER 65532:65532
+    && groupadd -g 65532 flowcut && useradd -l -u 65532 -g 65532 -d /cache -s /usr/sbin/nologin flowcut \
+    && install -d -o flowcut -g flowcut /models /data && install -d -o flowcut -g flowcut -m 1777 /cache \
+    && mkdir -p /etc/flowcut/config && ln -s /opt/flowcut/flowcut /usr/local/bin/flowcut
+COPY --from=jdk /opt/java /opt/java
+# glibc would keep an arena of native memory for every thread. GKE mounts the NVIDIA driver at /usr/local/nvidia, and leaves it
+# to the image to look there.
+ENV PATH=/opt/java/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/cache LANG=C.UTF-8 MALLOC_ARENA_MAX=2 \
+    OMP_WAIT_POLICY=PASSIVE OPENCV_LOG_LEVEL=SILENT DJL_CACHE_DIR=/cache/djl LD_LIBRARY_PATH=/usr/local/nvidia/lib64
+LABEL org.opencontainers.image.title=flowcut org.opencontainers.image.licenses=Apache-2.0
 WORKDIR /cache
 EXPOSE 9464
-ENTRYPOINT ["java", "@/opt/flowcut/flowcut.args"]
+ENTRYPOINT ["flowcut"]
 CMD ["--help"]
 
-FROM cpu AS cuda
-USER 0
-# PyTorch's CUDA libraries, which Maven Central does not have in this version (docs/models.md); they bring cuDNN and cuBLAS,
-# and the driver comes from the node (NVIDIA's container toolkit).
-RUN apt-get update && apt-get install -y --no-install-recommends python3-pip \
-    && pip3 install --no-cache-dir --break-system-packages --target /opt/torch \
-        --index-url https://download.pytorch.org/whl/cu128 torch==2.7.1 \
-    && apt-get purge -y python3-pip && apt-get autoremove -y && rm -rf /var/lib/apt/lists/* \
-    && find /opt/torch -name '*.so*' -path '*/nvidia/*' -printf '%h\n' | sort -u >/etc/ld.so.conf.d/flowcut-cuda.conf && ldconfig
-RUN rm -rf /opt/flowcut
-COPY --from=build-cuda /opt/flowcut /opt/flowcut
+FROM runtime AS cpu
+COPY --from=build /libraries /opt/flowcut
+COPY --from=build /program /opt/flowcut
+RUN /opt/flowcut/archive-classes
+USER 65532:65532
+
+# PyTorch's libraries for CUDA, which Maven Central does not have in this version. They bring cuDNN and cuBLAS for ONNX Runtime
+# too; the driver comes from the node.
+FROM runtime AS runtime-cuda
+# Empty means pip's own index, whose PyTorch is for CUDA 12.6.
+ARG TORCH_INDEX=https://download.pytorch.org/whl/cu128
+# Debian's pip fails on PyTorch's index. DJL would load libcaffe2_nvrtc at once, which fails without a driver; PyTorch finds it
+# in its new place when a GPU needs it.
+RUN export HOME=/root && apt-get update && apt-get install -y --no-install-recommends python3-venv ca-certificates \
+    && python3 -m venv /tmp/pip && /tmp/pip/bin/pip install -q --no-cache-dir pip==25.2 \
+    && /tmp/pip/bin/pip install -q --no-cache-dir --no-compile --target /opt/torch ${TORCH_INDEX:+--index-url "$TORCH_INDEX"} torch==2.7.1 \
+    && apt-get purge -y --auto-remove python3-venv && rm -rf /var/lib/apt/lists/* /tmp/pip \
+    && cd /opt/torch && find . -mindepth 1 -maxdepth 1 ! -name 'torch' ! -name 'torch-*' ! -name 'nvidia*' ! -name cusparselt -exec rm -r {} + \
+    && find torch -mindepth 1 -maxdepth 1 ! -name lib -exec rm -r {} + \
+    && mkdir -p on-demand/lib && mv torch/lib/libcaffe2_nvrtc.so on-demand/lib \
+    && ls -d /opt/torch/nvidia/*/lib /opt/torch/on-demand/lib >/etc/ld.so.conf.d/flowcut-cuda.conf && ldconfig
+# The flavour chooses among DJL's bindings, of which one is for CUDA.
 ENV PYTORCH_LIBRARY_PATH=/opt/torch/torch/lib PYTORCH_VERSION=2.7.1 PYTORCH_FLAVOR=cu128 NVIDIA_VISIBLE_DEVICES=all \
     NVIDIA_DRIVER_CAPABILITIES=compute,utility
-RUN java -XX:ArchiveClassesAtExit=/opt/flowcut/flowcut.jsa -XX:+UseParallelGC -Djava.awt.headless=true -Duser.home=/tmp/c \
-        -Dorg.bytedeco.javacpp.cachedir=/tmp/c/javacpp -jar /opt/flowcut/flowcut-worker.jar demo --frames 4 --size 160x120 \
-        --quiet --set metrics.port=9464 --out /tmp/demo && rm -rf /tmp/*
+
+FROM runtime-cuda AS cuda
+COPY --from=build-cuda /libraries /opt/flowcut
+COPY --from=build-cuda /program /opt/flowcut
+RUN /opt/flowcut/archive-classes
 USER 65532:65532

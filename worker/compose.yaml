@@ -2,8 +2,7 @@
 #
 #   docker compose -f worker/compose.yaml up
 #
-# Temporal 7233 (web 8233), S3 9000 (console 9001), MLflow 5000. The worker's image is built from worker/Dockerfile: the
-# program needs GTK 2's libraries, which images with a Java runtime alone do not have.
+# Temporal 7233 (web 8233), S3 9000 (console 9001), MLflow 5000. The worker's image is built from worker/Dockerfile.
 # Credentials here are for machines that nobody else reaches.
 services:
   temporal:

@@ -7,16 +7,21 @@ jobs:
   ci:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    # .ci/run installs Debian's packages, and the builds of images mount folders.
+    container:
+      image: debian:12
+      options: --privileged --init
     steps:
+      - run: >-
+          apt-get update -q && apt-get install -qy --no-install-recommends
+          openjdk-17-jdk-headless build-essential bzip2 ca-certificates curl git procps python3-dev python3-venv unzip zstd
       - uses: actions/checkout@v4
         with:
           # The last release is built from the history.
           fetch-depth: 0
-      - uses: actions/setup-java@v4
+      - uses: mamba-org/setup-micromamba@v2
         with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+          init-shell: none
       - uses: actions/setup-go@v5
         with:
           go-version: stable
@@ -26,6 +31,8 @@ jobs:
           node-version: 22
       - uses: actions/cache@v4
         with:
-          path: ~/.cache/flowcut
-          key: services-${{ hashFiles('.ci/run', '.ci/temporal/go.sum', 'tools/models/requirements.txt') }}
-      - run: sudo --preserve-env=PATH,JAVA_HOME,HOME .ci/run
+          path: |
+            ~/.cache/flowcut
+            /root/.m2
+          key: services-${{ hashFiles('.ci/run', '.ci/containers', '.ci/temporal/go.sum', 'tools/models/requirements.txt') }}
+      - run: git config --global --add safe.directory '*' && .ci/run

@@ -8,7 +8,7 @@ permissions:
 jobs:
   release:
     runs-on: ubuntu-24.04
-    # The image is made of Debian's packages, and its build mounts folders.
+    # The build of the image needs root, and mounts folders.
     container:
       image: debian:12
       options: --privileged
@@ -16,7 +16,7 @@ jobs:
       MAVEN_URL: ${{ vars.MAVEN_URL }}
       REGISTRY: ${{ vars.REGISTRY }}
     steps:
-      - run: apt-get update -q && apt-get install -qy openjdk-17-jdk-headless curl gh git python3 skopeo unzip
+      - run: apt-get update -q && apt-get install -qy openjdk-17-jdk-headless buildah curl gh git python3 skopeo unzip
       - uses: actions/checkout@v4
       - uses: azure/setup-helm@v4
         with:
@@ -38,11 +38,29 @@ jobs:
           MAVEN_PASSWORD: ${{ secrets.MAVEN_PASSWORD }}
           REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
           REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+  # It is too large for the files of a release, so it goes to the registry alone.
+  cuda-image:
+    needs: release
+    runs-on: ubuntu-24.04
+    steps:
+      - name: Make room
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+      - uses: actions/checkout@v4
+      - run: |
+          image=$REGISTRY/flowcut:${GITHUB_REF_NAME#v}-cuda
+          docker build -f worker/Dockerfile --target cuda -t "$image" .
+          docker run --rm "$image" demo
+          printenv REGISTRY_PASSWORD | docker login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}"
+          docker push "$image"
+        env:
+          REGISTRY: ${{ vars.REGISTRY }}
+          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
   other-archives:
     needs: release
     strategy:
       matrix:
-        runner: [ubuntu-24.04-arm, macos-14]
+        runner: [ubuntu-24.04-arm, macos-15]
     runs-on: ${{ matrix.runner }}
     steps:
       - uses: actions/checkout@v4
@@ -51,12 +69,12 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: ./mvnw -B -ntp -Prelease -Dmaven.test.skip=true package
-      - run: tar -xzf worker/target/flowcut-*.tar.gz && flowcut-*/flowcut demo
+      - run: tools/release archive
+      - run: tar -xzf target/release/flowcut-*.tar.gz && flowcut-*/flowcut demo
       - run: |
           archive=$(echo flowcut-*.tar.gz)
           shasum -a 256 "$archive" >"$archive.sha256"
           gh release upload "$GITHUB_REF_NAME" "$archive" "$archive.sha256"
-        working-directory: worker/target
+        working-directory: target/release
         env:
           GH_TOKEN: ${{ github.token }}

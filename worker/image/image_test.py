@@ -1,6 +1,6 @@
 """The image as a pod of the chart has it: how fast it is ready, and that SIGTERM drains it while another goes on.
 
-    sudo worker/image/build.py && sudo TEMPORAL_CLI=... python3 -m unittest -v worker/image/image_test.py
+    sudo tools/release && sudo TEMPORAL_CLI=... python3 -m unittest -v worker/image/image_test.py
 
 Arguments and configuration are those that the chart renders (helm/test/testdata/commands.json). READY_SECONDS is the bound
 of the start; the figure is printed.
@@ -72,8 +72,9 @@ class ImageTest(unittest.TestCase):
         self.addCleanup(server.wait)
         self.addCleanup(server.terminate)
 
-    def start(self, name, arguments, port):
+    def start(self, name, arguments, port, entry=None):
         """Starts the image's entry process with a cache of its own."""
+        entry = entry or run.configuration(IMAGE)["Entrypoint"]
         cache = self.folder / f"cache-{name}"
         cache.mkdir()
         os.chown(cache, run.USER, run.USER)
@@ -82,7 +83,7 @@ class ImageTest(unittest.TestCase):
                        "JDK_JAVA_OPTIONS": "-Xmx900m"}
         log = (self.folder / f"{name}.log").open("w")
         self.addCleanup(log.close)
-        process = subprocess.Popen(**run.arguments(IMAGE / "rootfs", [*run.ENTRYPOINT, *arguments], environment,
+        process = subprocess.Popen(**run.arguments(IMAGE, [*entry, *arguments], environment,
                                                    {cache: "/cache", self.data: "/data", self.config: "/etc/flowcut/config"}),
                                    stdout=log, stderr=subprocess.STDOUT)
         self.addCleanup(process.wait)
@@ -149,8 +150,32 @@ class ImageTest(unittest.TestCase):
         self.assertEqual(refused.wait(120), 1, self.log("refused"))
         self.assertIn("Read-only file system", self.log("refused"))
 
+    def test_java_starts_it_with_the_file_of_arguments_and_finds_the_archive_of_classes(self):
+        started = self.start("java", ["--version"], 0, ["java", "-Xlog:class+load", "@/opt/flowcut/flowcut.args"])
+        self.assertEqual(started.wait(120), 0, self.log("java"))
+        self.assertIn("io.flowcut.worker.FlowCut source: shared objects file", self.log("java"))
+
+    def test_the_command_takes_the_options_of_java_without_a_line_about_them(self):
+        started = self.start("options", ["--version"], 0, ["env", "JDK_JAVA_OPTIONS=-Xmx640m -XX:+PrintCommandLineFlags", "flowcut"])
+        self.assertEqual(started.wait(120), 0, self.log("options"))
+        self.assertIn(f"-XX:MaxHeapSize={640 << 20}", self.log("options"))
+        self.assertNotIn("JDK_JAVA_OPTIONS", self.log("options"))
+
 
 class ArchiveTest(unittest.TestCase):
+    def test_the_image_has_the_licences(self):
+        for name in ["opt/flowcut/LICENSE", "opt/flowcut/NOTICE", "opt/flowcut/THIRD-PARTY.txt",
+                     "opt/flowcut/licenses/LGPL-3.0.txt", "opt/java/legal/java.base/ASSEMBLY_EXCEPTION",
+                     "usr/share/doc/libc6/copyright"]:
+            self.assertTrue((IMAGE / "rootfs" / name).read_text(), name)
+
+    def test_the_image_keeps_nothing_of_the_machine_that_built_it(self):
+        # Buildah leaves the places of its mounts, empty.
+        for name in ["etc/pip.conf", "etc/apt/apt.conf.d/99host", "root/.mavenrc", "root/.curlrc", "run/host/cacerts"]:
+            path = IMAGE / "rootfs" / name
+            self.assertFalse(path.exists() and path.read_bytes(), name)
+        self.assertEqual([*(IMAGE / "rootfs/cache").iterdir(), *(IMAGE / "rootfs/tmp").iterdir()], [])
+
     def test_digests_of_the_archive(self):
         with tarfile.open(IMAGE / "flowcut.tar") as archive:
             index = json.load(archive.extractfile("index.json"))
@@ -164,7 +189,7 @@ class ArchiveTest(unittest.TestCase):
 
             described = json.loads(blob(manifest))
             config = json.loads(blob(described["config"]))
-            self.assertEqual(config["config"]["Entrypoint"], run.ENTRYPOINT)
+            self.assertEqual(config["config"]["Entrypoint"], ["flowcut"])
             self.assertEqual(config["config"]["User"], f"{run.USER}:{run.USER}")
             self.assertEqual(len(described["layers"]), len(config["rootfs"]["diff_ids"]))
             for layer in described["layers"]:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the image's entry process as a restricted pod does, without a container daemon.
 
-    worker/image/run.py --root worker/target/image/rootfs --cache out/cache -- worker --queues cpu
+    worker/image/run.py --image worker/target/image --cache out/cache -- worker --queues cpu
 
 The root file system is read-only, /tmp is empty, the process is the image's user without capabilities and cannot gain
 any, and its environment holds nothing of the caller's but what --env passes on. The process keeps the pid of this one,
@@ -9,17 +9,12 @@ so that signals reach it. Needs root for the mounts.
 """
 
 import argparse
+import json
 import os
 import pathlib
 import sys
 
 USER = 65532
-ENTRYPOINT = ["java", "@/opt/flowcut/flowcut.args"]
-
-# glibc would keep an arena of native memory for every thread.
-ENVIRONMENT = {"PATH": "/opt/java/bin", "HOME": "/cache", "LANG": "C.UTF-8", "MALLOC_ARENA_MAX": "2",
-               "OMP_WAIT_POLICY": "PASSIVE", "OPENCV_LOG_LEVEL": "SILENT",
-               "DJL_CACHE_DIR": "/cache/djl", "LD_LIBRARY_PATH": "/usr/local/nvidia/lib64"}
 
 SETUP = """
 set -eu
@@ -27,7 +22,8 @@ root=$1; binds=$2; shift 2
 mount --make-rprivate /
 mount --bind "$root" "$root"
 mount --rbind /proc "$root/proc"
-for device in null zero random urandom; do mount --bind "/dev/$device" "$root/dev/$device"; done
+mount -t tmpfs flowcut "$root/dev"
+for device in null zero random urandom; do touch "$root/dev/$device"; mount --bind "/dev/$device" "$root/dev/$device"; done
 mount -t tmpfs -o mode=1777 flowcut "$root/tmp"
 for pair in $binds; do mount --bind "${pair%%=*}" "$root${pair##*=}"; done
 mount -o remount,ro,bind "$root"
@@ -35,22 +31,29 @@ exec "$@"
 """
 
 
-def arguments(root, command, environment, binds):
-    """Keywords for subprocess.run or Popen that run a command in the file system `root`.
+def configuration(image):
+    """What the Dockerfile has set: User, Env, Entrypoint and so on."""
+    return json.loads((image / "config.json").read_text())["config"]
+
+
+def arguments(image, command, environment, binds):
+    """Keywords for subprocess.run or Popen that run a command in an image, which is a folder that `tools/image save` has written.
 
     command: its words; environment: variables besides the image's; binds: folders of this machine by folders of the image.
     """
     pairs = " ".join(f"{pathlib.Path(outer).resolve()}={inner}" for outer, inner in binds.items())
-    variables = {**ENVIRONMENT, **environment}
+    root = image / "rootfs"
+    config = configuration(image)
+    variables = dict(each.split("=", 1) for each in config["Env"]) | environment
     return {"args": ["unshare", "--mount", "sh", "-c", SETUP, "run", str(pathlib.Path(root).resolve()), pairs,
                      "env", "-i", *(f"{name}={value}" for name, value in variables.items()),
                      "/usr/bin/setpriv", "--no-new-privs", "/usr/sbin/chroot",
-                     f"--userspec={USER}:{USER}", str(pathlib.Path(root).resolve()), *command]}
+                     f"--userspec={config['User']}", str(pathlib.Path(root).resolve()), *command]}
 
 
 def main():
     options = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    options.add_argument("--root", type=pathlib.Path, required=True, help="file system of the image")
+    options.add_argument("--image", type=pathlib.Path, required=True, help="what `tools/image save` has written")
     options.add_argument("--cache", type=pathlib.Path, required=True, help="folder that is /cache; the image's user gets it")
     options.add_argument("--bind", action="append", default=[], metavar="OUTER=INNER", help="another folder")
     options.add_argument("--env", action="append", default=[], metavar="NAME[=VALUE]", help="variable to pass on")
@@ -63,7 +66,8 @@ def main():
         name, equals, value = each.partition("=")
         environment[name] = value if equals else os.environ[name]
     binds = {given.cache: "/cache", **dict(pair.split("=", 1) for pair in given.bind)}
-    command = arguments(given.root, [*ENTRYPOINT, *given.arguments], environment, binds)["args"]
+    entry = configuration(given.image)["Entrypoint"]
+    command = arguments(given.image, [*entry, *given.arguments], environment, binds)["args"]
     os.execvp(command[0], command)
 
 

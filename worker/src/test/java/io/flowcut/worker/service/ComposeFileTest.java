@@ -117,7 +117,8 @@ class ComposeFileTest {
                 service("worker").get("stop_grace_period").asText().replace("s", ""));
         assertThat(grace).isGreaterThan(config.worker().gracePeriod());
         assertThat(service("worker").get("command").toString()).isEqualTo("[\"worker\"]");
-        // No shell stands between, so that SIGTERM reaches the program.
-        assertThat(Files.readString(Path.of("Dockerfile"))).contains("ENTRYPOINT [\"java\"");
+        // No shell stays between, so that SIGTERM reaches the program.
+        assertThat(Files.readString(Path.of("Dockerfile"))).contains("ENTRYPOINT [\"flowcut\"]");
+        assertThat(Files.readString(Path.of("image/flowcut"))).contains("\nexec /opt/java/bin/java ");
     }
 }

@@ -1,0 +1,45 @@
+"""The image for GPUs on a machine without NVIDIA's driver, where it must work on the CPU.
+
+sudo tools/image build cuda && sudo python3 -m unittest -v worker/image/cuda_test.py
+"""
+
+import pathlib
+import subprocess
+import unittest
+
+IMAGE = pathlib.Path(__file__).resolve().parents[2] / "tools/image"
+
+
+class CudaImageTest(unittest.TestCase):
+    def shell(self, commands):
+        done = subprocess.run(
+            [IMAGE, "run", "cuda", "sh", "-ec", commands],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=600,
+            check=False,
+        )
+        self.assertEqual(done.returncode, 0, done.stdout)
+        return done.stdout
+
+    def test_it_labels_with_onnx_runtime_and_trains_with_pytorch_on_the_cpu(self):
+        self.shell("""
+            flowcut demo --frames 6 --size 160x120 --quiet --out demo
+            flowcut self-train "$(find demo -type d -name frames | head -n 1)" --quiet --out loop \
+                --set training.steps=2 --set training.batch=1
+            grep -q segmentation loop/labels/annotations.json
+            test -s loop/training/model/model.onnx
+            """)
+
+    def test_the_driver_is_the_only_library_that_the_engines_miss(self):
+        listed = self.shell("""
+            ldd /opt/torch/torch/lib/libtorch_cuda.so /opt/torch/on-demand/lib/*.so
+            ldconfig -p
+            """)
+        missing = {line.split()[0] for line in listed.splitlines() if "not found" in line}
+        self.assertEqual(missing, {"libcuda.so.1"})
+        # What ONNX Runtime's CUDA provider links, and what PyTorch loads when a GPU needs it.
+        for name in ("cublasLt.so.12", "cudnn.so.9", "cufft.so.11", "curand.so.10", "cudart.so.12", "caffe2_nvrtc.so"):
+            self.assertRegex(listed, rf"lib{name} \(libc6")
