@@ -2,7 +2,6 @@
 # scale to zero when there is nothing to do; a job with the default method starts none.
 image:
   repository: registry.example.com/flowcut
-  tag: 0.2.0-cpu
 config:
   storage:
     uri: s3://labels/flowcut

@@ -73,7 +73,7 @@ poolDefaults:
   javaOptions: ["-XX:MaxRAMPercentage=40"]
   resources:
     requests:
-      cpu: "2"
+      cpu: "1"
       memory: 4Gi
     limits:
       memory: 4Gi
@@ -96,6 +96,7 @@ poolDefaults:
   runtimeClassName: ""
   priorityClassName: ""
   strategy:
+    type: ""
     maxSurge: 25%
     maxUnavailable: 25%
   preStopSeconds: 2

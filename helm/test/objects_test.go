@@ -459,6 +459,39 @@ func TestJobs(t *testing.T) {
 	}
 }
 
+func TestTemporalCloudIsNotAskedToRegisterSearchAttributes(t *testing.T) {
+	for address, jobs := range map[string]int{"labels.a1b2c.tmprl.cloud:7233": 0, "us-east-1.aws.api.temporal.io:7233": 0,
+		"tmprl.cloud.example.com:7233": 1} {
+		if found := count(render(t, "default", "--set", "temporal.address="+address), "Job"); found != jobs {
+			t.Errorf("%s: %d jobs", address, found)
+		}
+	}
+}
+
+func TestASingleWorkerIsReplacedWithoutRoomForASecond(t *testing.T) {
+	for setting, expected := range map[string]appsv1.DeploymentStrategyType{"replicas=1": "Recreate", "replicas=2": "RollingUpdate",
+		"autoscaling.type=keda": "Recreate", "autoscaling.type=hpa": "RollingUpdate", "strategy.type=RollingUpdate": "RollingUpdate",
+		"strategy.maxUnavailable=0": "RollingUpdate"} {
+		strategy := deploymentOf(t, render(t, "default", "--set", "pools.cpu."+setting), release+"-flowcut-cpu").Spec.Strategy
+		if strategy.Type != expected || (strategy.RollingUpdate == nil) != (expected == "Recreate") {
+			t.Errorf("%s: %v", setting, strategy)
+		}
+	}
+}
+
+// A release pushes the tags VERSION and VERSION-cuda.
+func TestTheExampleWithGpusPullsTheTagsOfARelease(t *testing.T) {
+	for _, each := range pods(t, render(t, "gpu-keda")) {
+		tag := each.template.Labels["app.kubernetes.io/version"]
+		if pool := each.template.Labels["flowcut.io/pool"]; pool == "gpu" || pool == "ondemand" {
+			tag += "-cuda"
+		}
+		if image := each.template.Spec.Containers[0].Image; !strings.HasSuffix(image, ":"+tag) {
+			t.Errorf("%s pulls %s", each.owner, image)
+		}
+	}
+}
+
 // All command lines and configuration files of the matrix go to a file, which the program's own tests hold against its
 // options and settings (ChartTest in worker/), and which the image is started with (worker/image).
 func TestCommandLinesAreThoseThatTheProgramIsTestedWith(t *testing.T) {
@@ -540,7 +573,11 @@ func TestNotes(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(out), &notes); err != nil {
 			t.Fatal(err)
 		}
-		for _, expected := range []string{"kubectl -n labels get pods", "flowcut submit s3://", "queues cpu"} {
+		submit := "flowcut submit s3://"
+		if example == "shared-disk" {
+			submit = "flowcut submit /data/videos --out /data/labels"
+		}
+		for _, expected := range []string{"kubectl -n labels get pods", submit, "flowcut result $job", "queues cpu"} {
 			if !strings.Contains(notes.Text, expected) {
 				t.Errorf("%s: %q is not in the notes:\n%s", example, expected, notes.Text)
 			}

@@ -20,6 +20,8 @@ var ignored = []string{
 	"deployment-has-host-podantiaffinity",
 	// A pool may have one worker, or none while there is no work: the work is durable, not the worker.
 	"deployment-replicas",
+	// For the same reason a single worker ends before its successor starts; no client waits for it.
+	"deployment-strategy",
 }
 
 // finding is what kube-score says against an object.

@@ -135,6 +135,20 @@ a node takes no more workers than its disk has room for, and a full one evicts n
 {{- dig "metrics" "port" 9464 .Values.config | int -}}
 {{- end -}}
 
+{{/* Not empty for an address of Temporal Cloud, where only its own console and tools may add search attributes. */}}
+{{- define "flowcut.onTemporalCloud" -}}
+{{- if regexMatch "\\.(tmprl\\.cloud|api\\.temporal\\.io):[0-9]+$" (lower .Values.temporal.address) -}}yes{{- end -}}
+{{- end -}}
+
+{{/*
+`helm uninstall` does not know of hooks, so none may stay. Helm prints the log of one that failed; where Helm itself was stopped,
+the Job's ttlSecondsAfterFinished removes it.
+*/}}
+{{- define "flowcut.hookCleanup" -}}
+helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+helm.sh/hook-output-log-policy: hook-failed
+{{- end -}}
+
 {{/* The connection to Temporal, and credentials by reference, as environment variables. */}}
 {{- define "flowcut.env" -}}
 - name: TEMPORAL_ADDRESS
@@ -363,7 +377,8 @@ spec:
           value: -XX:MaxRAMPercentage=50
       resources:
         requests:
-          cpu: 250m
+          # It has to fit into what the workers leave of a node.
+          cpu: 50m
           memory: 768Mi
           ephemeral-storage: 1Gi
         limits:
@@ -497,7 +512,7 @@ spec:
       env:
         {{- include "flowcut.env" $root | nindent 8 }}
         {{- with $pool.javaOptions }}
-        # Read by the java command; it wins over the options in the image.
+        # Added to the options in the image.
         - name: JDK_JAVA_OPTIONS
           value: {{ join " " . | quote }}
         {{- end }}

@@ -25,10 +25,16 @@ spec:
       {{- include "flowcut.selectorLabels" $ | nindent 6 }}
       flowcut.io/pool: {{ $name }}
   strategy:
-    type: RollingUpdate
+    {{- /* A rolling update of one worker would wait for room for a second one, which a small cluster never has. */}}
+    {{- $single := eq (int (get (dict "none" $pool.replicas "keda" $pool.autoscaling.minReplicas) $pool.autoscaling.type)) 1 }}
+    {{- $untouched := eq (printf "%v %v" $pool.strategy.maxSurge $pool.strategy.maxUnavailable) "25% 25%" }}
+    {{- $type := $pool.strategy.type | default (ternary "Recreate" "RollingUpdate" (and $single $untouched)) }}
+    type: {{ $type }}
+    {{- if eq $type "RollingUpdate" }}
     rollingUpdate:
       maxSurge: {{ $pool.strategy.maxSurge }}
       maxUnavailable: {{ $pool.strategy.maxUnavailable }}
+    {{- end }}
   template:
     {{- include "flowcut.workerPod" (dict "root" $ "name" $name "pool" $pool "elastic" false) | nindent 4 }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- $fullname := include "flowcut.fullname" . -}}
 {{- with .Values.temporal.init }}
-{{- if .enabled }}
+{{- if and .enabled (not (include "flowcut.onTemporalCloud" $)) }}
 ---
 # Search attributes, once a release and again at every upgrade: doing it twice is harmless.
 apiVersion: batch/v1
@@ -12,13 +12,14 @@ metadata:
   annotations:
     helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-weight: "0"
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    {{- include "flowcut.hookCleanup" $ | nindent 4 }}
     {{- with $.Values.commonAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
   backoffLimit: {{ .backoffLimit }}
   activeDeadlineSeconds: {{ .activeDeadlineSeconds }}
+  ttlSecondsAfterFinished: 60
   template:
     {{- include "flowcut.commandPod" (dict "root" $ "component" "temporal-init" "args" (list "temporal" "init")) | nindent 4 }}
 {{- end }}
@@ -35,13 +36,14 @@ metadata:
   annotations:
     helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-weight: "5"
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    {{- include "flowcut.hookCleanup" $ | nindent 4 }}
     {{- with .Values.commonAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
   backoffLimit: {{ .Values.temporal.init.backoffLimit }}
   activeDeadlineSeconds: {{ .Values.temporal.init.activeDeadlineSeconds }}
+  ttlSecondsAfterFinished: 60
   template:
     {{- include "flowcut.commandPod" (dict "root" . "component" "set-current" "args" (list "temporal" "set-current" "--config" "/etc/flowcut/config/flowcut.yaml")) | nindent 4 }}
 {{- end }}
