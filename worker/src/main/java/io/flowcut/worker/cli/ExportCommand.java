@@ -38,7 +38,8 @@ import picocli.CommandLine.Parameters;
                     + " labelstudio: a folder of tasks for"
                     + " its video and image templates. mp4: the video with coloured masks, track numbers and classes.",
             "",
-            "mot: MOTChallenge text with boxes, a file for each video. mots: MOTS text with masks that do not overlap.",
+            "mot: MOTChallenge text with boxes and scores, as a tracker writes it, a file for each video. mot-gt: the same as ground"
+                    + " truth, VIDEO/gt/gt.txt. mots: MOTS text with masks that do not overlap.",
             "",
             "coco: COCO JSON with an image for each frame, video_id, frame_id and instance_id; with the frames where --out"
                     + " does not end in .json. ytvis: YouTube-VIS JSON. davis: palette PNGs, VIDEO/FRAME.png. rle: a line of"

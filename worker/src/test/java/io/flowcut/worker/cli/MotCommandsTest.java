@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.dataset.OutputFolder;
 import io.flowcut.activities.dataset.PalettePng;
 import io.flowcut.activities.mask.Box;
@@ -107,6 +108,26 @@ class MotCommandsTest extends CommandTest {
 
         succeed("export", path("out"), "--format", "mot", "--no-classes", "--out", path("mot"));
         assertThat(folder.resolve("mot/classes.names")).doesNotExist();
+    }
+
+    @Test
+    void groundTruthHasAFlagWhereATrackersResultHasItsScore() throws IOException {
+        writeLabels();
+        String first = "1,9,3,2,3,2,1,2,1\n1,700,1,1,4,4,1,1,1\n";
+        succeed("export", path("out"), "--format", "mot", "--out", path("mot"));
+        assertThat(err.toString()).contains("--format mot-gt");
+        succeed("export", path("out"), "--format", "mot", "--out", path("mine/gt/gt.txt"));
+        assertThat(folder.resolve("mine/gt/gt.txt")).content().startsWith(first);
+
+        succeed("export", path("out"), "--format", "mot-gt", "--out", path("truth"));
+        assertThat(folder.resolve("truth/a/gt/gt.txt")).content().startsWith(first);
+        assertThat(folder.resolve("truth/a/gt/labels.txt")).hasContent("dog\nperson\n");
+        assertThat(folder.resolve("truth/a/seqinfo.ini")).content().contains("seqLength=3\n");
+        assertPerfect(2, "truth", "mot");
+        assertPerfect(1, "truth", "out", "--class", "person");
+
+        succeed("export", path("out"), "--format", "mot-gt", "--no-classes", "--out", path("truth"));
+        assertPerfect(2, "truth", "out");
     }
 
     @Test
@@ -336,7 +357,11 @@ class MotCommandsTest extends CommandTest {
                 WIDTH + "x" + HEIGHT,
                 "--out",
                 path("labels"));
-        for (String format : List.of("mot", "mots", "yolo-boxes")) {
+        // The tracks of a generated clip are certain, unlike those that a job finds.
+        JsonNode labels = json("labels/annotations.json");
+        labels.get("annotations").forEach(track -> ((ObjectNode) track).put("score", 0.5));
+        text("labels/annotations.json", Json.text(labels));
+        for (String format : List.of("mot", "mot-gt", "mots", "yolo-boxes")) {
             succeed("export", path("labels"), "--format", format, "--out", path("exports/" + format));
         }
         for (int clip = 0; clip < 3; clip++) {
@@ -352,6 +377,7 @@ class MotCommandsTest extends CommandTest {
         assertThat(process.waitFor()).as(printed).isZero();
         JsonNode official = Json.COMPACT.readTree(printed.substring(printed.lastIndexOf('\n') + 1));
 
+        assertThat(official.at("/mot-gt/all/HOTA").asDouble()).isEqualTo(1);
         for (String kind : List.of("mot", "mots")) {
             assertThat(official.at("/" + kind + "/all/HOTA").asDouble()).isBetween(0.1, 0.8);
             assertThat(official.at("/" + kind + "/all/IDSW").asDouble()).isPositive();

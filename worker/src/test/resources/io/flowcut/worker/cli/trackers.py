@@ -31,9 +31,9 @@ def box_of(mask: np.ndarray) -> np.ndarray:
     return np.array(rle.toBbox(rle.encode(np.asfortranarray(mask))))
 
 
-def score(kind: str) -> dict[str, dict[str, float]]:
+def score(kind: str, truth: str) -> dict[str, dict[str, float]]:
     config = {
-        "GT_FOLDER": str(folder / "truth" / kind),
+        "GT_FOLDER": str(folder / truth),
         "TRACKERS_FOLDER": str(folder / "exports"),
         "TRACKERS_TO_EVAL": [kind],
         "TRACKER_SUB_FOLDER": "",
@@ -80,4 +80,5 @@ def read_yolo() -> None:
 
 
 read_yolo()
-print(json.dumps({kind: score(kind) for kind in ("mot", "mots")}))
+scores = {kind: score(kind, f"truth/{kind}") for kind in ("mot", "mots")}
+print(json.dumps(scores | {"mot-gt": score("mot", "exports/mot-gt")}))

@@ -8,6 +8,7 @@ public enum ExportFormat {
     yolo(Unit.FRAMES, YoloExport::write),
     yolo_boxes(Unit.FRAMES, YoloExport::writeBoxes),
     mot(Unit.FRAMES, MotExport::writeBoxes),
+    mot_gt(Unit.FRAMES, MotExport::writeGroundTruth),
     mots(Unit.FRAMES, MotExport::writeMasks),
     coco(Unit.FRAMES, CocoExport::write),
     labelstudio(Unit.FRAMES, LabelStudioExport::write),
