@@ -19,8 +19,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32;
-import java.util.zip.Deflater;
+import java.util.zip.DataFormatException;
 import java.util.zip.DeflaterOutputStream;
+import java.util.zip.Inflater;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReader;
 import javax.imageio.stream.ImageInputStream;
@@ -50,9 +51,6 @@ public final class PalettePng {
     /** Deflate packs at most 1032 bytes into one (RFC 1951: a bit each for length and distance of 258 bytes). */
     private static final long MAX_PACKING = 1032;
 
-    /** The best of zlib's fast levels. Its default takes four times as long, to save one to three kilobytes a frame. */
-    private static final int LEVEL = 3;
-
     /** The palette: red, green, blue of index 0, then of index 1, to 255. */
     public static byte[] palette() {
         byte[] colours = new byte[3 * 256];
@@ -73,6 +71,11 @@ public final class PalettePng {
      * twice as long and makes nothing of labels smaller.
      */
     public byte[] encode(LabelMap map) {
+        return encode(map, new byte[0]);
+    }
+
+    /** The same, with the compressed rows of an earlier file where they are these. To see that takes a tenth of the time of compressing them. */
+    public byte[] encode(LabelMap map, byte[] earlier) {
         int width = map.width();
         byte[] rows = new byte[(width + 1) * map.height()];
         for (int y = 0; y < map.height(); y++) {
@@ -86,7 +89,7 @@ public final class PalettePng {
             out.writeLong(SIGNATURE);
             write(out, IHDR, header.array());
             write(out, PLTE, palette());
-            write(out, IDAT, deflated(rows));
+            write(out, IDAT, reused(earlier, out.size(), rows).orElseGet(() -> deflated(rows)));
             write(out, IEND, new byte[0]);
         } catch (IOException e) {
             throw new IllegalStateException("memory cannot be written", e);
@@ -106,13 +109,35 @@ public final class PalettePng {
         out.writeInt((int) sum.getValue());
     }
 
-    private static byte[] deflated(byte[] content) throws IOException {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream(1 << 14);
-        Deflater deflater = new Deflater(LEVEL);
-        try (DeflaterOutputStream out = new DeflaterOutputStream(packed, deflater, 1 << 14)) {
-            out.write(content);
+    /** @param at where a file of this class has its one chunk of rows */
+    private static Optional<byte[]> reused(byte[] png, int at, byte[] rows) {
+        if (png.length <= at + 2 * CHUNK || ByteBuffer.wrap(png).getInt(at) != png.length - at - 2 * CHUNK) {
+            return Optional.empty();
+        }
+        byte[] packed = Arrays.copyOfRange(png, at + 2 * Integer.BYTES, png.length - CHUNK - Integer.BYTES);
+        Inflater inflater = new Inflater();
+        try {
+            inflater.setInput(packed);
+            byte[] found = new byte[rows.length + 1];
+            int length = inflater.inflate(found);
+            boolean same = inflater.finished()
+                    && inflater.getRemaining() == 0
+                    && Arrays.equals(found, 0, length, rows, 0, rows.length);
+            return same ? Optional.of(packed) : Optional.empty();
+        } catch (DataFormatException e) {
+            // A damaged file is replaced like one with other labels.
+            return Optional.empty();
         } finally {
-            deflater.end();
+            inflater.end();
+        }
+    }
+
+    private static byte[] deflated(byte[] content) {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream(1 << 14);
+        try (DeflaterOutputStream out = new DeflaterOutputStream(packed)) {
+            out.write(content);
+        } catch (IOException e) {
+            throw new IllegalStateException("memory cannot be written", e);
         }
         return packed.toByteArray();
     }

@@ -15,6 +15,7 @@ import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.matching.Track;
 import io.flowcut.activities.matching.TrackMask;
 import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.prompts.GivenMasks;
 import io.flowcut.activities.step.StepProgress;
 import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.storage.ComputedList;
@@ -200,7 +201,7 @@ public final class DatasetAssembly {
                             track,
                             before,
                             ranges,
-                            checked.isChecked(video.info(), track.id()) || (prompted && track.score() == 1),
+                            checked.isChecked(video.info(), track.id()) || GivenMasks.isGiven(video.info(), track),
                             writer);
                     totals.count(track.className());
                     passed.run();

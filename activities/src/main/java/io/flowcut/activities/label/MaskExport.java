@@ -16,6 +16,8 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
@@ -43,6 +45,12 @@ public final class MaskExport {
      * @return number of pictures
      */
     public int process(VideoResult video, OutputFolder output, StepProgress progress) {
+        return process(video, output, name -> Optional.empty(), progress);
+    }
+
+    /** @param earlier the file of a name that the labels had before a correction, which most often leaves it as it is */
+    public int process(
+            VideoResult video, OutputFolder output, Function<String, Optional<byte[]>> earlier, StepProgress progress) {
         List<String> frameNames = names.of(video.info());
         String folder = OutputNames.MASKS + "/"
                 + SafeNames.require(video.info().source().videoId(), "video id") + "/";
@@ -60,13 +68,14 @@ public final class MaskExport {
             byte[] before = new byte[0];
             byte[] file = before;
             for (int i = 0; i < labelled.count(); i++) {
+                String name = folder + frameNames.get(labelled.frame(i)) + ".png";
                 LabelMap map = masks.paint(labelled.frame(i));
                 // Most frames of an idle camera have the labels of the one before.
                 if (!Arrays.equals(map.labels(), before)) {
                     before = map.labels().clone();
-                    file = png.encode(map);
+                    file = png.encode(map, earlier.apply(name).orElse(new byte[0]));
                 }
-                output.write(folder + frameNames.get(labelled.frame(i)) + ".png", file);
+                output.write(name, file);
                 written.finished(i + 1);
             }
         }

@@ -90,7 +90,8 @@ final class Review implements AutoCloseable {
         runtime = new ModelRuntime(models.open(), models.device(), models.threads());
         frames = new Frames(storage);
         publisher = new Publisher(output, labels, edits);
-        similarity = new Similarity(labels, storage.artifacts(), frames, new ShippedEncoder(runtime), requests);
+        similarity =
+                new Similarity(labels, storage.artifacts(), frames, new ShippedEncoder(runtime), requests, publisher);
         Sams sams = new Sams(runtime, config.pipeline().outline(), storage.artifacts(), frames);
         clicks = new ClickTool(sams);
         sampler = new Sampler(labels, publisher);

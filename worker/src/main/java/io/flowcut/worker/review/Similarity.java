@@ -30,6 +30,7 @@ final class Similarity implements AutoCloseable {
     private final Frames frames;
     private final Encoder encoder;
     private final Quiet quiet;
+    private final Publisher publisher;
     private final Chore chore;
 
     /** By the look of their track. */
@@ -47,7 +48,9 @@ final class Similarity implements AutoCloseable {
     record Scores(Map<String, Float> looks, int missing) {}
 
     /** @param quiet since when the page has asked for nothing that takes the CPU */
-    Similarity(OpenLabels labels, ArtifactStore store, Frames frames, Encoder encoder, Quiet quiet) {
+    Similarity(
+            OpenLabels labels, ArtifactStore store, Frames frames, Encoder encoder, Quiet quiet, Publisher publisher) {
+        this.publisher = publisher;
         this.labels = labels;
         this.store = store;
         this.frames = frames;
@@ -112,7 +115,9 @@ final class Similarity implements AutoCloseable {
     }
 
     private void giveWay() {
-        chore.await(() -> quiet.hasLasted(PAUSE));
+        // The person waits for the labels too, unless they cannot be written.
+        chore.await(() -> quiet.hasLasted(PAUSE)
+                && (!publisher.isPending() || publisher.problem().isPresent()));
     }
 
     /** @param between run between pieces of the work that take a fraction of a second */

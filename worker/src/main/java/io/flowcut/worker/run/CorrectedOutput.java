@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -229,11 +230,17 @@ public final class CorrectedOutput {
             try (RunFolder.Staging staging = folder.stage(storage)) {
                 OutputFolder output = new OutputFolder(storage.files(), staging.uri());
                 List<String> masks = new ArrayList<>();
+                // In S3, to fetch a mask takes longer than to compress it.
+                Function<String, Optional<byte[]>> earlierMask =
+                        name -> root.path().flatMap(local -> storage.files().read(root.resolve(name)));
                 for (VideoResult video : new Outcomes(store).labelled(start.found())) {
                     if (changed.test(video)) {
                         new MaskExport(store, names)
                                 .process(
-                                        checked.apply(video, settings.pipeline().matching()), output, frames -> {});
+                                        checked.apply(video, settings.pipeline().matching()),
+                                        output,
+                                        earlierMask,
+                                        frames -> {});
                         masks.add(
                                 OutputNames.MASKS + "/" + video.info().source().videoId());
                     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.worker.run.Outputs;
 import io.flowcut.worker.service.ProgramProcess.Release;
@@ -16,18 +15,15 @@ import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowStub;
-import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -106,21 +102,10 @@ class UpgradeTest {
                             .readTree(plain.resolve("annotations.json").toFile())
                             .get("annotations"))
                     .hasSizeGreaterThanOrEqualTo(VIDEOS);
-            assertThat(labels(cluster.out())).hasSize(16 * VIDEOS + 2).isEqualTo(labels(plain));
+            assertThat(Outputs.labelDigests(cluster.out()))
+                    .hasSize(16 * VIDEOS + 2)
+                    .isEqualTo(Outputs.labelDigests(plain));
         }
-    }
-
-    /** The digests of an output's labels; of masks, those of their pixels, since releases compress them differently. */
-    private static Map<String, String> labels(Path output) throws Exception {
-        Map<String, String> digests = Outputs.labelDigests(output);
-        for (Map.Entry<String, String> file : digests.entrySet()) {
-            if (file.getKey().endsWith(".png")) {
-                BufferedImage mask = ImageIO.read(output.resolve(file.getKey()).toFile());
-                int[] colours = mask.getRGB(0, 0, mask.getWidth(), mask.getHeight(), null, 0, mask.getWidth());
-                file.setValue(Sha256.of(Arrays.toString(colours)));
-            }
-        }
-        return digests;
     }
 
     /** The job is paused while workers start, or one of them would finish it alone. */
