@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,16 +44,6 @@ class ReleasedOutputTest extends CommandTest {
             }
         }
         return files;
-    }
-
-    /** The colours of the images in a folder, whose bytes differ because releases compress them differently. */
-    private Map<String, int[]> pixels(String name) throws IOException {
-        Map<String, int[]> pixels = new HashMap<>();
-        for (String file : files(name).keySet()) {
-            var image = ImageIO.read(folder.resolve(name).resolve(file).toFile());
-            pixels.put(file, image.getRGB(0, 0, image.getWidth(), image.getHeight(), null, 0, image.getWidth()));
-        }
-        return pixels;
     }
 
     private static List<String> checked(JsonNode annotations) {
@@ -173,7 +162,7 @@ class ReleasedOutputTest extends CommandTest {
     void aNamedRangeIsLabelledAgainFromItsStoredWorkAndKeepsItsDrawnTrack() throws IOException {
         copyShared("released/913ce73d");
         JsonNode released = json("labels/annotations.json");
-        Map<String, int[]> masks = pixels("labels/masks");
+        Map<String, byte[]> masks = files("labels/masks");
 
         succeed(
                 "label",
@@ -190,7 +179,7 @@ class ReleasedOutputTest extends CommandTest {
         assertThat(framesByClass()).isEqualTo(Map.of("red", RANGE, "crate", RANGE));
         assertThat(json("labels/annotations.json").get("categories")).isEqualTo(released.get("categories"));
         assertThat(checked(json("labels/annotations.json"))).hasSize(1).isEqualTo(checked(released));
-        assertThat(pixels("labels/masks")).hasSameSizeAs(masks).containsAllEntriesOf(masks);
+        assertThat(files("labels/masks")).hasSameSizeAs(masks).containsAllEntriesOf(masks);
         assertThat(json("labels/run.json").get("steps"))
                 .filteredOn(step -> step.get("step").asText().matches("flow|tokens|objects|crf"))
                 .hasSize(4)
