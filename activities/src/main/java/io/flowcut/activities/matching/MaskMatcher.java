@@ -67,14 +67,17 @@ public final class MaskMatcher {
             return none;
         }
         double[][] cost = new double[earlier.size()][later.size()];
+        Box[] boxes = later.stream().map(Rle::box).toArray(Box[]::new);
         for (int i = 0; i < cost.length; i++) {
             Rle mask = earlier.get(i);
+            Box box = mask.box();
             for (int j = 0; j < cost[i].length; j++) {
                 if (sameObject.test(i, j)) {
                     cost[i][j] = cost(alignedIou(mask, later.get(j)));
                 } else {
                     // In a crowd most pairs are far apart, which shows without a pass over their runs.
-                    cost[i][j] = cost(mask.mostIou(later.get(j)) > minIou ? mask.iou(later.get(j)) : 0);
+                    boolean near = box.meets(boxes[j]) && mask.mostIou(later.get(j)) > minIou;
+                    cost[i][j] = cost(near ? mask.iou(later.get(j)) : 0);
                 }
             }
         }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /** Where the models of this machine lie, and how this process runs them. */
 @Section("models")
 public record ModelsConfig(
-        @Setting("folder of the model cache; empty = .cache/flowcut/models in the home folder")
+        @Setting("folder of the model cache; empty = flowcut/models in XDG_CACHE_HOME or ~/.cache")
         String cache,
 
         @Setting(
