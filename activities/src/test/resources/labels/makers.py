@@ -83,7 +83,9 @@ def datumaro(out):
         "mask": lambda f, i, **rest: dm.Mask(mask(f, i), **rest),
         "ellipse": lambda f, i, **rest: dm.Ellipse(*corners(f, i), **rest),
         "points": lambda f, i, **rest: dm.Points(keypoints(f, i).ravel().tolist(), **rest),
-        "oriented": lambda f, i, **rest: dm.components.annotation.RotatedBbox(*ellipse(f, i)[:2], 22.6, 22.6, 45, **rest),
+        "oriented": lambda f, i, **rest: dm.components.annotation.RotatedBbox(
+            *ellipse(f, i)[:2], 22.6, 22.6, 45, **rest
+        ),
     }
     formats = {
         "coco": "box polygon mask ellipse points",
