@@ -15,9 +15,6 @@ import java.util.Optional;
  * @param layer CVAT's z_order: a higher one is in front
  */
 public record CvatShape(boolean keyframe, boolean outside, int layer, Area area) {
-    /** Corners of the polygon that stands for an ellipse: less than a tenth of a pixel beside it, up to 500 pixels across. */
-    private static final int ELLIPSE = 128;
-
     private static final double ROUNDING = 0.0051;
 
     /** What a shape covers. */
@@ -128,14 +125,7 @@ public record CvatShape(boolean keyframe, boolean outside, int layer, Area area)
     private static Area ellipse(CvatElement element) {
         double x = element.coordinate("cx");
         double y = element.coordinate("cy");
-        double radiusX = element.coordinate("rx");
-        double radiusY = element.coordinate("ry");
-        double[] corners = new double[2 * ELLIPSE];
-        for (int i = 0; i < ELLIPSE; i++) {
-            double angle = 2 * Math.PI * i / ELLIPSE;
-            corners[2 * i] = x + radiusX * Math.cos(angle);
-            corners[2 * i + 1] = y + radiusY * Math.sin(angle);
-        }
+        double[] corners = Shape.ellipse(x, y, element.coordinate("rx"), element.coordinate("ry"));
         return turned(element, corners, x, y);
     }
 

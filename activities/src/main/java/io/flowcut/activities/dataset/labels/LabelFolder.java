@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,8 +129,14 @@ public final class LabelFolder implements AutoCloseable {
         return files.stream().filter(file -> fits.test(file.name())).toList();
     }
 
-    /** Adds the files of a zip, as if it were a folder. */
-    void unpack(LabelFile zip) {
+    /** Puts the files of some zips in their place, as if these were folders. */
+    void unpack(List<LabelFile> packed) {
+        fetch(packed).forEach(this::addMembers);
+        files.removeAll(new HashSet<>(packed));
+        sort();
+    }
+
+    private void addMembers(LabelFile zip) {
         try {
             ZipFile opened = openZip(zip.path());
             zips.add(opened);
@@ -146,9 +153,7 @@ public final class LabelFolder implements AutoCloseable {
         } catch (IOException e) {
             throw zip.broken("not a readable zip: " + FlowCutException.oneLine(e.getMessage()));
         }
-        files.remove(zip);
         walked.add(zip.location());
-        sort();
     }
 
     private static ZipFile openZip(Path file) throws IOException {

@@ -54,7 +54,7 @@ final class LabelFormats {
         // Beside other labels, a zip is more likely their copy or the frames. CVAT's tasks come as either.
         List<LabelFile> zips = folder.matching(".*\\.zip");
         if (!zips.isEmpty() && found.keySet().stream().allMatch(LabelFormat.CVAT::equals)) {
-            folder.fetch(zips).forEach(folder::unpack);
+            folder.unpack(zips);
             recognise();
         }
         LabelFormat format = chosen();

@@ -15,9 +15,6 @@ import java.util.Optional;
 
 /** Parses the JSON file of one image, as LabelMe, X-AnyLabeling and supervision write it. */
 final class LabelMeJson {
-    /** Corners of the polygon that stands for a circle. */
-    private static final int CIRCLE = 128;
-
     private LabelMeJson() {}
 
     static LabelMeLabels.Page read(LabelFile file) {
@@ -85,12 +82,7 @@ final class LabelMeJson {
     /** @param points the centre, and a point on the circle */
     private static Shape circle(double[] points) {
         double radius = Math.hypot(points[2] - points[0], points[3] - points[1]);
-        double[] corners = new double[2 * CIRCLE];
-        for (int i = 0; i < CIRCLE; i++) {
-            corners[2 * i] = points[0] + radius * Math.cos(2 * Math.PI * i / CIRCLE);
-            corners[2 * i + 1] = points[1] + radius * Math.sin(2 * Math.PI * i / CIRCLE);
-        }
-        return Shape.ofPolygons(List.of(corners));
+        return Shape.ofPolygons(List.of(Shape.ellipse(points[0], points[1], radius, radius)));
     }
 
     /** @param png the pixels of the mask's box, in Base64 */

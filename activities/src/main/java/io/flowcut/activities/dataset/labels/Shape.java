@@ -20,6 +20,9 @@ public record Shape(
     /** Why lines and skeletons are left out. */
     static final String NO_AREA = "shapes that cover no area";
 
+    /** Corners of the polygon that stands for an ellipse: less than a tenth of a pixel beside it, up to 500 pixels across. */
+    private static final int ELLIPSE = 128;
+
     /** The kinds, from those that say least of an object to those that say most. */
     public enum Kind {
         /** No object: the label only tells that its image is a part of the dataset. */
@@ -52,6 +55,17 @@ public record Shape(
                 && first.length <= 10
                 && IntStream.range(0, first.length).allMatch(i -> first[i] == box[i % 2] || first[i] == box[2 + i % 2]);
         return rectangle ? of(Kind.BOX, box) : shape;
+    }
+
+    /** The corners of an upright ellipse, x and y in turn. */
+    static double[] ellipse(double x, double y, double radiusX, double radiusY) {
+        double[] corners = new double[2 * ELLIPSE];
+        for (int i = 0; i < ELLIPSE; i++) {
+            double angle = 2 * Math.PI * i / ELLIPSE;
+            corners[2 * i] = x + radiusX * Math.cos(angle);
+            corners[2 * i + 1] = y + radiusY * Math.sin(angle);
+        }
+        return corners;
     }
 
     static boolean isPolygon(double[] corners) {
