@@ -64,7 +64,7 @@ final class SegmentSelector {
                         + ", area " + config.minArea())
                 .hex();
         return StoredJson.find(store, key, SegmentSelection.class).orElseGet(() -> {
-            try (WorkFolder copies = new WorkFolder()) {
+            try (WorkFolder copies = new WorkFolder(store.spills())) {
                 Optional<TrackFile> tracks =
                         TrackFile.open(files, request.labels(), run.digests().annotations(), copies.path());
                 SegmentSelection selection = select(request, run, tracks, progress.tally("segments and frames read"));
