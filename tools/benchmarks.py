@@ -99,7 +99,7 @@ def sam_sizes(runs: Runs) -> Iterator[str]:
     classes = "activities/target/test-classes:worker/target/lib/*"
     sizes = ("tiny:448", "small:448", "base-plus:1024", "large:1024")
     yield from printed(
-        "java", "-cp", classes, "io.flowcut.activities.instances.sam.SamSizes", runs.data / "davis", *sizes
+        "java", "-cp", classes, "io.flowcut.activities.segment.sam.SamSizes", runs.data / "davis", *sizes
     )
 
 

@@ -1,16 +1,16 @@
 package io.flowcut.activities;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.crf.DenseCrf;
-import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.evaluation.davis.DavisEvaluator;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
+import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.BinaryMask;
 import io.flowcut.activities.models.mask2former.Mask2FormerLearner;
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Engines;
-import io.flowcut.activities.ncut.NormalizedCut;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.propose.cuts.ncut.NormalizedCut;
+import io.flowcut.activities.segment.crf.DenseCrf;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.NcutCase;
 import io.flowcut.activities.testing.Pictures;

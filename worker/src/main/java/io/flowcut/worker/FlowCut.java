@@ -1,7 +1,7 @@
 package io.flowcut.worker;
 
-import io.flowcut.activities.natives.NativeLibraries;
-import io.flowcut.activities.natives.UserCache;
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.natives.UserCache;
 import io.flowcut.worker.cli.RootCommand;
 import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.request.RequestPipeline;

@@ -21,10 +21,10 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.flowcut.activities.step.Failures;
-import io.flowcut.activities.step.FrameMethod;
-import io.flowcut.activities.step.ReadAhead;
-import io.flowcut.activities.step.StepStoppedException;
+import io.flowcut.activities.base.step.Failures;
+import io.flowcut.activities.base.step.FrameMethod;
+import io.flowcut.activities.base.step.ReadAhead;
+import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowIds;
 import java.nio.file.Path;
@@ -137,8 +137,8 @@ class ArchitectureTest {
                             "..storage..",
                             "..natives..",
                             "..random..",
-                            "..mask..",
-                            "..motion..",
+                            "..objects..",
+                            "..activities.flow..",
                             "..image..")))
                     .and(not(belongToAnyOf(
                             StepStoppedException.class, Failures.class, FrameMethod.class, ReadAhead.class))));
@@ -163,7 +163,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule storageAloneKnowsS3 = noClasses()
             .that()
-            .resideOutsideOfPackage("io.flowcut.activities.storage..")
+            .resideOutsideOfPackage("io.flowcut.activities.base.storage..")
             .should()
             .dependOnClassesThat(resideInAPackage("software.amazon.awssdk..").or(simpleNameStartingWith("S3")));
 

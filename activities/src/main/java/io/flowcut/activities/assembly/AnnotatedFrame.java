@@ -1,11 +1,11 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
-import io.flowcut.activities.dataset.labels.Label;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.dataset.LabelFiles;
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.step.ActivityBoundary;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.assembly.AssemblyActivities;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;

@@ -1,8 +1,8 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.dataset.Estimate;
-import io.flowcut.activities.dataset.vis.VisFile;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.output.Estimate;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;

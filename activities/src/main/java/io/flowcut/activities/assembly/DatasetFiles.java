@@ -1,8 +1,8 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.flowcut.activities.assembly;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.config.AssemblyConfig;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.objects.Segment;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,10 +1,10 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.dataset.labels.Label;
-import io.flowcut.activities.dataset.labels.LabelFile;
-import io.flowcut.activities.dataset.labels.Shape;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.SpillFile;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.SpillFile;
+import io.flowcut.activities.formats.labels.Label;
+import io.flowcut.activities.formats.labels.LabelFile;
+import io.flowcut.activities.formats.labels.Shape;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.config.ClassNames;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
-import io.flowcut.activities.dataset.Estimate;
-import io.flowcut.activities.dataset.LabelRun;
-import io.flowcut.activities.dataset.correction.CheckedTracks;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.output.Estimate;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.dataset.Coverage;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.MaskMatcher;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.output.Coverage;
+import io.flowcut.activities.track.MaskMatcher;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.video.FrameRange;

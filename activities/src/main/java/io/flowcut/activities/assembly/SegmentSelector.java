@@ -1,15 +1,15 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
-import io.flowcut.activities.dataset.LabelFiles;
-import io.flowcut.activities.dataset.LabelRun;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.StepKey;
-import io.flowcut.activities.storage.StoredJson;
-import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;

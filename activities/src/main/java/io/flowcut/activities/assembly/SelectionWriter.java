@@ -2,9 +2,9 @@ package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
-import io.flowcut.activities.storage.ArtifactSink;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.ArtifactSink;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.workflows.assembly.AssemblyResult.Split;
 import io.flowcut.workflows.config.ClassNames;
 import java.util.HashMap;

@@ -1,14 +1,14 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.dataset.LabelFiles;
-import io.flowcut.activities.dataset.benchmark.DatasetOpener;
-import io.flowcut.activities.dataset.benchmark.LabelledDataset;
-import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackClass;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackClass;
+import io.flowcut.activities.output.LabelFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
-import io.flowcut.activities.dataset.LabelRun.SourceVideo;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.MasksByFrame;
-import io.flowcut.activities.matching.MasksByFrame.Seen;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.matching.Segment.SegmentObject;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.MasksByFrame.Seen;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Segment.SegmentObject;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.video.LabelledFrames;

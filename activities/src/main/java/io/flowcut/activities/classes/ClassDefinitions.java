@@ -1,7 +1,7 @@
 package io.flowcut.activities.classes;
 
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import java.util.List;
 import java.util.stream.IntStream;

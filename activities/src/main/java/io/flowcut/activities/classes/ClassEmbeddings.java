@@ -1,13 +1,13 @@
 package io.flowcut.activities.classes;
 
-import io.flowcut.activities.mask.Embedding;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.encoder.TextEncoder;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.StepKey;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.classes;
 
-import io.flowcut.activities.mask.Embedding;
-import io.flowcut.activities.matching.TrackClass;
+import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.objects.TrackClass;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.flowcut.activities.classes;
 
-import io.flowcut.activities.image.PictureDecoder;
-import io.flowcut.activities.image.PictureEncoder;
-import io.flowcut.activities.image.PictureReading;
+import io.flowcut.activities.image.ImageDecoder;
+import io.flowcut.activities.image.ImageEncoder;
+import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.encoder.ObjectCrop;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.FlowCutException;
 import java.awt.image.BufferedImage;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public final class CropFiles {
         }
         BufferedImage image = new BufferedImage(side, side, BufferedImage.TYPE_INT_ARGB);
         image.setRGB(0, 0, side, side, colours, 0, side);
-        return PictureEncoder.png(image);
+        return ImageEncoder.png(image);
     }
 
     /**
@@ -41,10 +41,10 @@ public final class CropFiles {
      * @throws FlowCutException of type BadInput when it is no image
      */
     public static ObjectCrop decode(String file, byte[] content) {
-        PictureDecoder decoder = new PictureDecoder();
+        ImageDecoder decoder = new ImageDecoder();
         // The alpha channel is not turned as EXIF data say.
         Optional<BinaryMask> opaque = decoder.opaque(file, content);
-        RgbImage image = decoder.decode(file, content, new PictureReading(opaque.isEmpty(), 0, 0), Integer.MAX_VALUE);
+        RgbImage image = decoder.decode(file, content, new ImageReading(opaque.isEmpty(), 0, 0), Integer.MAX_VALUE);
         return opaque.map(mask -> ObjectCrop.of(image, Rle.encode(mask))).orElseGet(() -> ObjectCrop.whole(image));
     }
 

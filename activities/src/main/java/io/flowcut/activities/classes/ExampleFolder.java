@@ -1,8 +1,8 @@
 package io.flowcut.activities.classes;
 
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.models.encoder.ObjectCrop;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;

@@ -1,12 +1,12 @@
 package io.flowcut.activities.classes;
 
-import io.flowcut.activities.dataset.Outcomes;
-import io.flowcut.activities.mask.Embedding;
-import io.flowcut.activities.natives.NativeLibraries;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.JsonLines;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.output.Outcomes;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.VideoResult;

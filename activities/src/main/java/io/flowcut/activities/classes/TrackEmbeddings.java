@@ -1,15 +1,15 @@
 package io.flowcut.activities.classes;
 
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Embedding;
-import io.flowcut.activities.matching.TrackMask;
-import io.flowcut.activities.matching.VideoTracks;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.encoder.ObjectCrop;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.StepKey;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.VideoInfo;

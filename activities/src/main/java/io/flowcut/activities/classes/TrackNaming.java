@@ -1,16 +1,16 @@
 package io.flowcut.activities.classes;
 
-import io.flowcut.activities.mask.Embedding;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackClass;
-import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.base.step.SharedTime;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.models.encoder.Encoder;
-import io.flowcut.activities.step.SharedTime;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.JsonLines;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.StepKey;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackClass;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.ModelUse;

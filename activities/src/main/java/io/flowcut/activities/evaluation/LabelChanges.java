@@ -1,10 +1,10 @@
 package io.flowcut.activities.evaluation;
 
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.MasksByFrame;
-import io.flowcut.activities.matching.MasksByFrame.Seen;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.MasksByFrame.Seen;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.api.Comparison;
 import java.util.List;
 import java.util.Optional;

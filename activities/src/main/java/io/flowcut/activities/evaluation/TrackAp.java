@@ -1,6 +1,6 @@
 package io.flowcut.activities.evaluation;
 
-import io.flowcut.activities.dataset.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.flowcut.activities.evaluation;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.benchmark.MaskFolder;
-import io.flowcut.activities.mask.HungarianAssignment;
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.objects.HungarianAssignment;
+import io.flowcut.activities.objects.LabelMap;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

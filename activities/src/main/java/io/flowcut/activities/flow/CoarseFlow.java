@@ -1,12 +1,10 @@
 package io.flowcut.activities.flow;
 
-import io.flowcut.activities.motion.CameraMotion;
-import io.flowcut.activities.motion.CameraMotion.Homography;
-import io.flowcut.activities.motion.FlowField;
-import io.flowcut.activities.step.FrameStep;
-import io.flowcut.activities.step.Records;
-import io.flowcut.activities.storage.Deflated;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.base.step.FrameStep;
+import io.flowcut.activities.base.step.Records;
+import io.flowcut.activities.base.storage.Deflated;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

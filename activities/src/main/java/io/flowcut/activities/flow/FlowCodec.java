@@ -1,7 +1,6 @@
 package io.flowcut.activities.flow;
 
-import io.flowcut.activities.motion.FlowField;
-import io.flowcut.activities.storage.HalfFloat;
+import io.flowcut.activities.base.storage.HalfFloat;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,6 @@
 package io.flowcut.activities.flow;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.motion.FlowField;
 
 /**
  * Draws a flow field with the Middlebury colour wheel (Baker et al., A Database and Evaluation Methodology for Optical

@@ -1,8 +1,5 @@
 package io.flowcut.activities.flow;
 
-import io.flowcut.activities.motion.BilinearSampler;
-import io.flowcut.activities.motion.FlowField;
-
 /**
  * Derives the flow back from the flow forth: a field b with {@code b(x) = -f(x + b(x))}, by the fixed-point iteration of
  * Chen et al., A simple fixed-point approach to invert a deformation field, Medical Physics 2008. Where the forward field

@@ -1,6 +1,5 @@
 package io.flowcut.activities.flow;
 
-import io.flowcut.activities.motion.FlowField;
 import java.util.Optional;
 
 /**

@@ -1,12 +1,9 @@
 package io.flowcut.activities.flow;
 
+import io.flowcut.activities.base.step.FrameStep;
+import io.flowcut.activities.base.step.Lending;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.motion.FlowEstimator;
-import io.flowcut.activities.motion.FlowField;
-import io.flowcut.activities.motion.PicturePair;
-import io.flowcut.activities.step.FrameStep;
-import io.flowcut.activities.step.Lending;
-import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -39,7 +36,7 @@ public final class FlowStep implements FrameStep<FlowStep.Pairs> {
     private final Lending<FlowEstimator> estimators;
 
     /** The pairs of one frame whose flow is wanted. */
-    public record Pairs(Optional<PicturePair> forward, Optional<PicturePair> backward) {}
+    public record Pairs(Optional<ImagePair> forward, Optional<ImagePair> backward) {}
 
     /**
      * @param source closed with this
@@ -74,22 +71,22 @@ public final class FlowStep implements FrameStep<FlowStep.Pairs> {
 
     @Override
     public Pairs read(int frame) {
-        Optional<PicturePair> forward = pair(frame, pairing.next(frame));
+        Optional<ImagePair> forward = pair(frame, pairing.next(frame));
         Pairs pairs = new Pairs(forward, pair(frame, pairing.estimatedBack(frame)));
         frames.done(frame);
         return pairs;
     }
 
-    private Optional<PicturePair> pair(int frame, OptionalInt target) {
+    private Optional<ImagePair> pair(int frame, OptionalInt target) {
         return target.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new PicturePair(frames.get(frame), frames.get(target.getAsInt())));
+                : Optional.of(new ImagePair(frames.get(frame), frames.get(target.getAsInt())));
     }
 
     /** Estimates all pairs of the frames at a time. */
     @Override
     public List<byte[]> compute(List<Pairs> inputs) {
-        List<PicturePair> wanted = new ArrayList<>(2 * inputs.size());
+        List<ImagePair> wanted = new ArrayList<>(2 * inputs.size());
         for (Pairs input : inputs) {
             input.forward().ifPresent(wanted::add);
             input.backward().ifPresent(wanted::add);

@@ -1,4 +1,4 @@
 /**
- * The step that estimates optical flow between neighbouring frames, and stores it at full and at coarse resolution.
+ * Optical flow: its fields, OpenCV's DIS, the camera's motion, and the step that stores flow at full and at coarse resolution.
  */
 package io.flowcut.activities.flow;

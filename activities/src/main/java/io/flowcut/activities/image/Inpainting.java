@@ -1,6 +1,6 @@
 package io.flowcut.activities.image;
 
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.objects.Rle;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;

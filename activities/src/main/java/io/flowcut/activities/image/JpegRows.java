@@ -37,7 +37,7 @@ final class JpegRows {
     private static byte[] decode(String file, byte[] content) throws IOException {
         ImageReader reader = ImageIO.getImageReadersByFormatName("jpeg").next();
         try (ImageInputStream in =
-                new MemoryCacheImageInputStream(new ByteArrayInputStream(PictureHeader.withEnd(file, content)))) {
+                new MemoryCacheImageInputStream(new ByteArrayInputStream(ImageHeader.withEnd(file, content)))) {
             reader.setInput(in, true, true);
             return ((DataBufferByte) reader.readRaster(0, null).getDataBuffer()).getData();
         } finally {

@@ -72,10 +72,10 @@ public final class LevelRange {
     }
 
     /** How to read the pictures. */
-    public PictureReading reading(boolean upright) {
+    public ImageReading reading(boolean upright) {
         if (!isNarrow()) {
-            return new PictureReading(upright, 0, 0);
+            return new ImageReading(upright, 0, 0);
         }
-        return new PictureReading(upright, black, Math.max(white, black + 1e-6 * Math.max(1, Math.abs(black))));
+        return new ImageReading(upright, black, Math.max(white, black + 1e-6 * Math.max(1, Math.abs(black))));
     }
 }

@@ -1,8 +1,8 @@
 package io.flowcut.activities.image;
 
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Box;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
@@ -24,8 +24,8 @@ public final class MaskImage {
      * @throws FlowCutException of type BadInput when it is no image, or an empty mask
      */
     public static BinaryMask decode(String file, byte[] content) {
-        PictureDecoder decoder = new PictureDecoder();
-        RgbImage image = decoder.decode(file, content, PictureReading.AS_STORED, Integer.MAX_VALUE);
+        ImageDecoder decoder = new ImageDecoder();
+        RgbImage image = decoder.decode(file, content, ImageReading.AS_STORED, Integer.MAX_VALUE);
         Optional<BinaryMask> opaque = decoder.opaque(file, content);
         byte[] rgb = image.pixels();
         int pixels = rgb.length / 3;

@@ -1,6 +1,6 @@
 package io.flowcut.activities.image;
 
-import io.flowcut.activities.mask.Box;
+import io.flowcut.workflows.video.Box;
 import java.awt.image.BufferedImage;
 import java.awt.image.DataBufferInt;
 

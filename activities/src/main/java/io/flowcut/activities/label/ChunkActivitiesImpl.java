@@ -1,14 +1,14 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.step.Records;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowStep;
 import io.flowcut.activities.flow.FramePairing;
-import io.flowcut.activities.foreground.TokensStep;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
-import io.flowcut.activities.step.ActivityBoundary;
-import io.flowcut.activities.step.Records;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.shots.TokensStep;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;

@@ -1,15 +1,15 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.crf.CrfStep;
-import io.flowcut.activities.detection.DetectionMasksStep;
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowStep;
-import io.flowcut.activities.foreground.TokensStep;
-import io.flowcut.activities.instances.ObjectFinder;
-import io.flowcut.activities.instances.Shots;
-import io.flowcut.activities.instances.sam.SamStep;
-import io.flowcut.activities.storage.ComputedList;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.segment.DetectionMasksStep;
+import io.flowcut.activities.segment.crf.CrfStep;
+import io.flowcut.activities.segment.sam.SamStep;
+import io.flowcut.activities.shots.Shots;
+import io.flowcut.activities.shots.StoredChunk;
+import io.flowcut.activities.shots.TokensStep;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
@@ -100,9 +100,9 @@ public record ChunkKeys(
     }
 
     /** What the step of the whole video reads and writes of each chunk. */
-    List<ObjectFinder.Chunk> ofChunks() {
+    List<StoredChunk> ofChunks() {
         return ComputedList.of(
-                chunks(), chunk -> new ObjectFinder.Chunk(chunk, coarseFlow(chunk), tokens(chunk), proposals(chunk)));
+                chunks(), chunk -> new StoredChunk(chunk, coarseFlow(chunk), tokens(chunk), proposals(chunk)));
     }
 
     /** Whether SAM follows the objects of this proposer through windows. */

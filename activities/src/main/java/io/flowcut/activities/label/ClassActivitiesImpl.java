@@ -1,13 +1,13 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.step.SharedTime;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.classes.ClassEmbeddings;
 import io.flowcut.activities.classes.TrackClusters;
 import io.flowcut.activities.classes.TrackEmbeddings;
 import io.flowcut.activities.classes.TrackNaming;
 import io.flowcut.activities.models.encoder.Encoder;
-import io.flowcut.activities.step.ActivityBoundary;
-import io.flowcut.activities.step.SharedTime;
-import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassesConfig;

@@ -1,11 +1,11 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.instances.CrowdFinder;
-import io.flowcut.activities.instances.Shots;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.solo.InstanceNetwork;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.propose.crowd.CrowdFinder;
+import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;

@@ -1,16 +1,16 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.features.FeatureExtractor;
-import io.flowcut.activities.features.FeaturesStep;
-import io.flowcut.activities.features.NetworkFeatures;
+import io.flowcut.activities.base.step.Records;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.RecordStore;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.FramePairing;
-import io.flowcut.activities.foreground.MovingTokens;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.ncut.NcutStep;
-import io.flowcut.activities.step.Records;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.RecordStore;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.propose.cuts.features.FeatureExtractor;
+import io.flowcut.activities.propose.cuts.features.FeaturesStep;
+import io.flowcut.activities.propose.cuts.features.NetworkFeatures;
+import io.flowcut.activities.propose.cuts.ncut.NcutStep;
+import io.flowcut.activities.propose.motion.foreground.MovingTokens;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.classes.ClassDefinitions;
-import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.dataset.ClassCounts;

@@ -1,15 +1,15 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.step.Records;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.classes.ClassDefinitions;
-import io.flowcut.activities.detection.DetectStep;
-import io.flowcut.activities.detection.DetectionFilter;
-import io.flowcut.activities.detection.DetectorClasses;
-import io.flowcut.activities.detection.DetectorModel;
+import io.flowcut.activities.classes.DetectorClasses;
 import io.flowcut.activities.models.store.DetectorCard;
-import io.flowcut.activities.step.Records;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.propose.DetectStep;
+import io.flowcut.activities.propose.detector.DetectionFilter;
+import io.flowcut.activities.propose.detector.DetectorModel;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;

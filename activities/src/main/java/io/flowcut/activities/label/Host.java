@@ -1,8 +1,8 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.step.FrameRunner;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Scratch;
+import io.flowcut.activities.base.step.FrameRunner;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.function.Function;

@@ -4,12 +4,12 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectReader;
-import io.flowcut.activities.dataset.Outcomes;
-import io.flowcut.activities.dataset.SafeNames;
-import io.flowcut.activities.dataset.StoredPages;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.SafeNames;
+import io.flowcut.activities.output.StoredPages;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;

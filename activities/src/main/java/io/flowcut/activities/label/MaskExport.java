@@ -1,16 +1,16 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.dataset.FrameNames;
-import io.flowcut.activities.dataset.LayeredMasks;
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.dataset.SafeNames;
-import io.flowcut.activities.mask.LabelMap;
-import io.flowcut.activities.matching.MaskSpill;
-import io.flowcut.activities.matching.VideoTracks;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.LayeredMasks;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.output.SafeNames;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;

@@ -1,16 +1,16 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.detection.DetectStep;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.trained.InstanceModel;
-import io.flowcut.activities.prediction.PredictStep;
-import io.flowcut.activities.prediction.TrainedModels;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.propose.DetectStep;
+import io.flowcut.activities.propose.model.PredictStep;
+import io.flowcut.activities.propose.model.TrainedModels;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.DetectorConfig;

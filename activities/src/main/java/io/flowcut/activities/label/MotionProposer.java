@@ -1,11 +1,11 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.instances.ObjectFinder;
-import io.flowcut.activities.instances.Shots;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.propose.motion.ObjectFinder;
+import io.flowcut.activities.shots.Shots;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;

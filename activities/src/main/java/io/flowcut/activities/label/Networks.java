@@ -1,8 +1,8 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.detection.DetectorModel;
-import io.flowcut.activities.instances.sam.BoxSegmenter;
-import io.flowcut.activities.instances.sam.SamRefiner;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.flow.DisFlow;
+import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.flownet.NetworkFlow;
 import io.flowcut.activities.models.fusion.FusionNetwork;
@@ -13,10 +13,10 @@ import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.Trainable;
-import io.flowcut.activities.motion.DisFlow;
-import io.flowcut.activities.motion.FlowEstimator;
-import io.flowcut.activities.prediction.TrainedModels;
-import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.propose.detector.DetectorModel;
+import io.flowcut.activities.propose.model.TrainedModels;
+import io.flowcut.activities.segment.sam.BoxSegmenter;
+import io.flowcut.activities.segment.sam.SamRefiner;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;

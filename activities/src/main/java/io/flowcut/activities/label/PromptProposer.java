@@ -1,14 +1,14 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.instances.Shots;
-import io.flowcut.activities.matching.VideoMotion;
+import io.flowcut.activities.base.step.ChunkedRecords;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.prompts.PromptStep;
-import io.flowcut.activities.prompts.StoredPrompts;
-import io.flowcut.activities.step.ChunkedRecords;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.propose.prompts.PromptStep;
+import io.flowcut.activities.propose.prompts.StoredPrompts;
+import io.flowcut.activities.shots.Shots;
+import io.flowcut.activities.track.VideoMotion;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;

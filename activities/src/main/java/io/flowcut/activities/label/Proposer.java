@@ -1,8 +1,8 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;

@@ -1,6 +1,6 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;

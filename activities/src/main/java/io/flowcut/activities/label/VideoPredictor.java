@@ -1,6 +1,6 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;

@@ -1,9 +1,9 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,13 +1,13 @@
 package io.flowcut.activities.training;
 
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.step.ActivityBoundary;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.StepKey;
-import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.run.DatasetReader;
 import io.flowcut.activities.training.run.LegTrainer;
 import io.flowcut.activities.training.run.LegTrainer.LegLength;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.video;
 
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.Optional;
 

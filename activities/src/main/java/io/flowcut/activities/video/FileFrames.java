@@ -1,15 +1,15 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.natives.NativeLibraries;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.decode.Codecs;
 import io.flowcut.activities.video.decode.DecodedFrame;
-import io.flowcut.activities.video.decode.PictureConverter;
+import io.flowcut.activities.video.decode.FrameConverter;
 import io.flowcut.activities.video.decode.VideoDecoder;
 import io.flowcut.activities.video.probe.FileProbe;
 import io.flowcut.workflows.error.ErrorType;
@@ -36,7 +36,7 @@ final class FileFrames implements FrameSource {
 
     private final SharedDecoders decoders;
     private final SharedDecoders.File shared;
-    private final PictureConverter converter;
+    private final FrameConverter converter;
 
     FileFrames(
             Storage storage,
@@ -57,7 +57,7 @@ final class FileFrames implements FrameSource {
         opened = file.path().map(this::asProbed);
         shared = new SharedDecoders.File(info.digest(), opened, (long) info.width() * info.height());
         NativeLibraries.loadVideo();
-        converter = new PictureConverter();
+        converter = new FrameConverter();
         this.decoders.join(shared);
     }
 

@@ -1,12 +1,12 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.image.PictureDecoder;
-import io.flowcut.activities.image.PictureReading;
+import io.flowcut.activities.image.ImageDecoder;
+import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
@@ -25,16 +25,16 @@ public final class FolderFrames implements FrameSource {
     private final Location folder;
     private final VideoInfo info;
     private final List<VideoIndex.Frame> files;
-    private final PictureReading reading;
+    private final ImageReading reading;
     private final int longest;
-    private final PictureDecoder decoder = new PictureDecoder();
+    private final ImageDecoder decoder = new ImageDecoder();
 
     FolderFrames(Storage storage, Location folder, VideoInfo info, VideoIndex.Folder index, int longest) {
         this.storage = storage;
         this.folder = folder;
         this.info = info;
         this.files = index.files();
-        this.reading = index.reading() == null ? PictureReading.AS_STORED : index.reading();
+        this.reading = index.reading() == null ? ImageReading.AS_STORED : index.reading();
         this.longest = longest;
     }
 

@@ -2,8 +2,8 @@ package io.flowcut.activities.video;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 
 /**

@@ -1,11 +1,11 @@
 package io.flowcut.activities.video;
 
-import io.flowcut.activities.image.PictureDecoder;
-import io.flowcut.activities.image.PictureEncoder;
-import io.flowcut.activities.image.PictureReading;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.image.ImageDecoder;
+import io.flowcut.activities.image.ImageEncoder;
+import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
@@ -24,7 +24,7 @@ final class ReducedFrames implements FrameSource {
     private final VideoInfo video;
     private final Storage storage;
     private final int longest;
-    private final PictureDecoder pictures = new PictureDecoder();
+    private final ImageDecoder pictures = new ImageDecoder();
     private @Nullable FrameSource names;
 
     /** @param longest pixels of the longer side that frames are reduced to */
@@ -72,7 +72,7 @@ final class ReducedFrames implements FrameSource {
             return storage.scratch()
                     .read(key(frame))
                     .map(png ->
-                            pictures.decode("frame " + frame + " in scratch", png, PictureReading.AS_STORED, longest));
+                            pictures.decode("frame " + frame + " in scratch", png, ImageReading.AS_STORED, longest));
         } catch (FlowCutException e) {
             if (e.type() != ErrorType.BAD_INPUT) {
                 throw e;
@@ -82,7 +82,7 @@ final class ReducedFrames implements FrameSource {
     }
 
     private void keep(int frame, RgbImage picture) {
-        byte[] png = PictureEncoder.png(picture);
+        byte[] png = ImageEncoder.png(picture);
         storage.scratch().write(key(frame), out -> out.write(png));
     }
 

@@ -1,7 +1,7 @@
 package io.flowcut.activities.video;
 
-import io.flowcut.activities.step.StepStoppedException;
-import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.video.decode.DecodedFrame;
 import io.flowcut.activities.video.decode.VideoDecoder;
 import java.util.ArrayList;

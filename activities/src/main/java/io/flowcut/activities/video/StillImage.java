@@ -1,19 +1,19 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.ImageDecoder;
 import io.flowcut.activities.image.LevelRange;
-import io.flowcut.activities.image.PictureDecoder;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
 import java.util.Objects;
 
 /** An image file as a video of one frame. It is turned as its EXIF orientation says, as annotation tools show it. */
 public final class StillImage implements FrameSource {
     private final Location file;
     private final byte[] content;
-    private final PictureDecoder decoder = new PictureDecoder();
+    private final ImageDecoder decoder = new ImageDecoder();
     private final LevelRange levels = new LevelRange();
     private final FrameSize size;
 
@@ -21,7 +21,7 @@ public final class StillImage implements FrameSource {
     public StillImage(Storage storage, Location file) {
         this.file = file;
         content = FolderFrames.read(storage, file);
-        PictureDecoder.Seen seen = decoder.look(file.toString(), content, levels);
+        ImageDecoder.Seen seen = decoder.look(file.toString(), content, levels);
         size = seen.stored().turned(seen.orientation());
         size.check(file.toString());
     }

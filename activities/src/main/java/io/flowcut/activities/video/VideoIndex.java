@@ -3,13 +3,13 @@ package io.flowcut.activities.video;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.flowcut.activities.image.PictureReading;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.ComputedList;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.image.ImageReading;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
@@ -59,13 +59,13 @@ public sealed interface VideoIndex {
             List<Frame> files,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            PictureReading reading) implements VideoIndex {
+            ImageReading reading) implements VideoIndex {
         public Folder {
             files = List.copyOf(files);
         }
 
-        public static Folder of(List<Frame> files, PictureReading reading) {
-            return new Folder(files, reading.equals(PictureReading.AS_STORED) ? null : reading);
+        public static Folder of(List<Frame> files, ImageReading reading) {
+            return new Folder(files, reading.equals(ImageReading.AS_STORED) ? null : reading);
         }
 
         /** SHA-256 over names, contents and how they are read. */

@@ -1,12 +1,15 @@
 package io.flowcut.activities.video;
 
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.FrameObjects;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.video.Bisection;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage.Overlay;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class View {
     private final int[] places;
     private final Layout layout;
-    private List<Area> covered = List.of();
+    private List<Box> covered = List.of();
     private Optional<Rle> hidden;
 
     /**
@@ -39,18 +42,18 @@ public final class View {
             LabelledFrames labelled,
             int width,
             int height,
-            Area region,
+            Box region,
             @Nullable Rle ignored,
             List<Overlay> overlays) {
 
         /** All frames and pixels, in spans that begin at these frames. */
         static Layout whole(int[] starts, int frames, int width, int height) {
             return new Layout(
-                    starts, LabelledFrames.all(frames), width, height, new Area(0, 0, width, height), null, List.of());
+                    starts, LabelledFrames.all(frames), width, height, new Box(0, 0, width, height), null, List.of());
         }
 
         public boolean hasAllPixels() {
-            return region.pixels() == (long) width * height && ignored == null && overlays.isEmpty();
+            return region.area() == (long) width * height && ignored == null && overlays.isEmpty();
         }
     }
 
@@ -83,7 +86,7 @@ public final class View {
     }
 
     /** The rectangle of the whole frame that the view shows. */
-    public Area region() {
+    public Box region() {
         return layout.region();
     }
 
@@ -120,10 +123,10 @@ public final class View {
 
     /** The pixels of a frame of the view that are neither ground nor object; the same object for as long as they are the same. */
     Optional<Rle> hidden(int frame) {
-        Area region = layout.region();
-        List<Area> now = layout.overlays().stream()
+        Box region = layout.region();
+        List<Box> now = layout.overlays().stream()
                 .filter(overlay -> overlay.first() <= places[frame] && places[frame] < overlay.end())
-                .map(overlay -> overlay.area().within(region).moved(-region.x(), -region.y()))
+                .map(overlay -> overlay.area().within(region).moved(-region.left(), -region.top()))
                 .toList();
         if (!now.equals(covered)) {
             covered = now;
@@ -136,10 +139,11 @@ public final class View {
     }
 
     /** Sets the pixels of a mask that lie in an area. */
-    public static void paint(Area area, BinaryMask mask, int value) {
-        Area inside = area.within(new Area(0, 0, mask.width(), mask.height()));
-        for (int y = inside.y(); y < inside.bottom() && inside.width() > 0; y++) {
-            Arrays.fill(mask.pixels(), y * mask.width() + inside.x(), y * mask.width() + inside.right(), (byte) value);
+    public static void paint(Box area, BinaryMask mask, int value) {
+        Box inside = area.within(new Box(0, 0, mask.width(), mask.height()));
+        for (int y = inside.top(); y < inside.bottom() && inside.width() > 0; y++) {
+            Arrays.fill(
+                    mask.pixels(), y * mask.width() + inside.left(), y * mask.width() + inside.right(), (byte) value);
         }
     }
 
@@ -162,16 +166,16 @@ public final class View {
         if (layout.hasAllPixels()) {
             return Optional.empty();
         }
-        Area region = layout.region();
+        Box region = layout.region();
         return Optional.of(inWhole(Rle.full(region.width(), region.height()), at(wholeFrame)));
     }
 
     /** The pixels of the whole frame that are outside the region or ignored, in all frames; empty where there are none. */
     public Optional<Rle> leftOut() {
-        Area region = layout.region();
+        Box region = layout.region();
         Rle ignored = layout.ignored();
         Rle inside = ignored == null ? Rle.full(region.width(), region.height()) : ignored.inverted();
-        return Optional.of(inside.placed(region.x(), region.y(), layout.width(), layout.height())
+        return Optional.of(inside.placed(region.left(), region.top(), layout.width(), layout.height())
                         .inverted())
                 .filter(pixels -> pixels.area() > 0);
     }
@@ -183,14 +187,51 @@ public final class View {
                 : hidden(frame)
                         .map(mask::without)
                         .orElse(mask)
-                        .placed(layout.region().x(), layout.region().y(), layout.width(), layout.height());
+                        .placed(layout.region().left(), layout.region().top(), layout.width(), layout.height());
+    }
+
+    /**
+     * A track through a shot of this view as one through the whole video; empty where all of it is hidden.
+     *
+     * @param first the frame of the view at which the shot begins
+     */
+    public Optional<Track> inWhole(Track track, int first, MaskSpill spill) {
+        MaskSpill.Builder whole = spill.builder();
+        for (TrackMask mask : track.masks()) {
+            Rle pixels = inWhole(mask.mask(), first + mask.frame());
+            if (pixels.area() > 0 || mask.mask().area() == 0) {
+                span(first + mask.frame()).forEach(frame -> whole.add(new TrackMask(frame, pixels, mask.score())));
+            }
+        }
+        return Optional.of(whole.build())
+                .filter(all -> !all.isEmpty())
+                .map(all -> new Track(track.id(), track.score(), all, track.named()));
+    }
+
+    /** A segment of this view with the frame indices and the pixels of the whole video. */
+    public Segment inWhole(Segment segment) {
+        List<Integer> shown = segment.frames();
+        List<Segment.SegmentObject> placed = segment.objects().stream()
+                .map(object -> new Segment.SegmentObject(
+                        object.score(),
+                        IntStream.range(0, shown.size())
+                                .mapToObj(i -> inWhole(object.masks().get(i), shown.get(i)))
+                                .toList(),
+                        object.category()))
+                .toList();
+        return renumbered(new Segment(shown, placed));
+    }
+
+    /** The same with the frame indices alone. */
+    public Segment renumbered(Segment segment) {
+        return new Segment(segment.frames().stream().map(this::place).toList(), segment.objects());
     }
 
     /** A mask of the whole frame as one of the view. */
     public Rle inView(Rle mask) {
-        Area region = layout.region();
-        return region.pixels() == (long) layout.width() * layout.height()
+        Box region = layout.region();
+        return region.area() == (long) layout.width() * layout.height()
                 ? mask
-                : Rle.encode(mask.decode().cut(new Box(region.x(), region.y(), region.width(), region.height())));
+                : Rle.encode(mask.decode().cut(new Box(region.left(), region.top(), region.width(), region.height())));
     }
 }

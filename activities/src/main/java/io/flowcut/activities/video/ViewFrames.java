@@ -4,9 +4,8 @@ import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Inpainting;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +48,10 @@ public final class ViewFrames implements FrameSource {
             return frame;
         }
         View.Layout layout = view.layout();
-        Area area = layout.region()
+        Box area = layout.region()
                 .scaled((double) frame.width() / layout.width(), (double) frame.height() / layout.height());
-        byte[] pixels = new Box(area.x(), area.y(), area.width(), area.height()).cut(frame.pixels(), frame.width(), 3);
+        byte[] pixels =
+                new Box(area.left(), area.top(), area.width(), area.height()).cut(frame.pixels(), frame.width(), 3);
         RgbImage part = new RgbImage(area.width(), area.height(), pixels);
         // The crop of a reduced frame may be a pixel off.
         return area.width() == size.width() && area.height() == size.height()

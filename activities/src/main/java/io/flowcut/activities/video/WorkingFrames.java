@@ -1,7 +1,7 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.video.VideoInfo;
 
 /**

@@ -7,17 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.flowcut.activities.dataset.LabelFiles;
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.step.FakeProgress;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.DiskFiles;
-import io.flowcut.activities.storage.FileArtifactStore;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.step.FakeProgress;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
@@ -26,7 +25,7 @@ import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
@@ -175,7 +174,7 @@ class AssemblyTest {
     void everyObjectThatIsLeftOutIsCountedWithItsReason() throws IOException {
         String labels = labels("a")
                 .video("v", digest(1))
-                .part("v", 2, new Area(0, 0, 40, 20))
+                .part("v", 2, new Box(0, 0, 40, 20))
                 .track("v", 1, 0, square(0), square(0), square(0), square(0), square(0), square(0), square(0))
                 .track("v", 0.2, 0, square(10))
                 .track("v", 0.9, 2, square(20, 1))
@@ -427,12 +426,12 @@ class AssemblyTest {
     void twoRegionsOfOneFileAreTwoVideosOnOneSideOfTheSplit() throws IOException {
         String left = labels("a")
                 .video("v", digest(1))
-                .part("v", 1, new Area(0, 0, 20, 20))
+                .part("v", 1, new Box(0, 0, 20, 20))
                 .segment("v", 0, 1, 0.5, square(0), square(0))
                 .write();
         String right = labels("b")
                 .video("v", digest(1))
-                .part("v", 1, new Area(20, 0, 20, 20))
+                .part("v", 1, new Box(20, 0, 20, 20))
                 .segment("v", 0, 1, 0.5, square(25), square(25))
                 .write();
 
@@ -455,7 +454,7 @@ class AssemblyTest {
     void theGapOfASegmentCountsLabelledFrames() {
         String labels = labels("a")
                 .video("v", digest(1))
-                .part("v", 3, new Area(0, 0, 40, 20))
+                .part("v", 3, new Box(0, 0, 40, 20))
                 .segment("v", 0, 12, 0.5, square(0), square(0))
                 .segment("v", 0, 15, 0.5, square(1), square(1))
                 .write();

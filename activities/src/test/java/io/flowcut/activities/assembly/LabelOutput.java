@@ -1,14 +1,14 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.dataset.export.YouTubeVisWriter;
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.formats.export.YouTubeVisWriter;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.config.ClassNames;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
@@ -67,7 +67,7 @@ final class LabelOutput {
     }
 
     /** Says which frames and which rectangle of a video were labelled. */
-    LabelOutput part(String id, int step, Area region) {
+    LabelOutput part(String id, int step, Box region) {
         parts.put(
                 id,
                 ",\"footage\":"

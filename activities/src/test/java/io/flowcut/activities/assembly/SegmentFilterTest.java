@@ -2,8 +2,8 @@ package io.flowcut.activities.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;

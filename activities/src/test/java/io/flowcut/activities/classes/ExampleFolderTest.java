@@ -3,8 +3,8 @@ package io.flowcut.activities.classes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import java.awt.image.BufferedImage;
 import java.io.IOException;

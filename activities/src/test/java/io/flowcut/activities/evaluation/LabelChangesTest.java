@@ -2,9 +2,9 @@ package io.flowcut.activities.evaluation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.api.Comparison.Counts;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.flowcut.activities.motion.FlowField;
-import io.flowcut.activities.step.StepRecords;
+import io.flowcut.activities.base.step.StepRecords;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Arrays;

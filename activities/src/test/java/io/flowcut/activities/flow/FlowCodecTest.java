@@ -3,7 +3,6 @@ package io.flowcut.activities.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.motion.FlowField;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.flowcut.activities.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.motion.FlowField;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Npy;
 import io.flowcut.activities.testing.Pictures;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.motion.DisFlow;
-import io.flowcut.activities.motion.FlowField;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.workflows.config.FlowConfig;

@@ -2,10 +2,8 @@ package io.flowcut.activities.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.step.StepRecords;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.motion.FlowEstimator;
-import io.flowcut.activities.motion.FlowField;
-import io.flowcut.activities.step.StepRecords;
 import io.flowcut.activities.testing.FakeVideo;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;

@@ -1,6 +1,6 @@
 package io.flowcut.activities.testing;
 
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,9 +1,9 @@
 package io.flowcut.activities.testing;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
-import io.flowcut.activities.storage.ArtifactStore;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;

@@ -1,10 +1,10 @@
 package io.flowcut.activities.testing;
 
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.StorageListener;
-import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.StorageListener;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.workflows.ArtifactRef;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -2,7 +2,7 @@ package io.flowcut.activities.testing;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.features.FrameFeatures;
+import io.flowcut.activities.propose.cuts.features.FrameFeatures;
 import io.flowcut.workflows.config.NcutConfig;
 import java.io.IOException;
 import java.nio.file.Files;

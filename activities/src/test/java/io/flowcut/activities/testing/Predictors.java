@@ -1,13 +1,13 @@
 package io.flowcut.activities.testing;
 
+import io.flowcut.activities.base.step.FrameRunner;
+import io.flowcut.activities.base.step.FrameWorkers;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.Host;
 import io.flowcut.activities.label.Networks;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.trained.Trainable;
-import io.flowcut.activities.step.FrameRunner;
-import io.flowcut.activities.step.FrameWorkers;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.PredictionConfig;

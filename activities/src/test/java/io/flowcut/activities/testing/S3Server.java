@@ -1,6 +1,6 @@
 package io.flowcut.activities.testing;
 
-import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.base.storage.StorageOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

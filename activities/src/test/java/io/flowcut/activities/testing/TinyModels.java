@@ -1,9 +1,9 @@
 package io.flowcut.activities.testing;
 
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
-import io.flowcut.activities.storage.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

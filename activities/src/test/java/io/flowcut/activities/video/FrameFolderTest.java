@@ -3,9 +3,9 @@ package io.flowcut.activities.video;
 import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;

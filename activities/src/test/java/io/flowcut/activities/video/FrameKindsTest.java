@@ -4,9 +4,9 @@ import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.probe.VideoProber;

@@ -2,7 +2,7 @@ package io.flowcut.activities.video;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.workflows.ArtifactRef;
 import java.util.stream.LongStream;

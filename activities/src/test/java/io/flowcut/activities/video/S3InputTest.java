@@ -3,9 +3,9 @@ package io.flowcut.activities.video;
 import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.step.Work;
-import io.flowcut.activities.step.WorkProgress;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.step.Work;
+import io.flowcut.activities.base.step.WorkProgress;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.video.input.InputResolver;

@@ -2,7 +2,7 @@ package io.flowcut.activities.video;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.probe.VideoProber;

@@ -3,12 +3,12 @@ package io.flowcut.activities.video;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.step.Work;
+import io.flowcut.activities.base.step.WorkProgress;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.step.Work;
-import io.flowcut.activities.step.WorkProgress;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;

@@ -2,10 +2,10 @@ package io.flowcut.activities.video;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StorageListener;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StorageListener;
-import io.flowcut.activities.storage.StorageOptions;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.video.VideoInfo;

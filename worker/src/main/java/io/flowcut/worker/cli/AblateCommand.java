@@ -1,8 +1,8 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.dataset.benchmark.FrameFiles;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.TrackEvaluation;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;

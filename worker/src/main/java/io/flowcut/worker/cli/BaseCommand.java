@@ -1,14 +1,14 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.config.UnknownClasses;
+import io.flowcut.worker.experiments.Evaluation;
+import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.TemporalService;
-import io.flowcut.worker.tracking.Evaluation;
-import io.flowcut.worker.tracking.RegisteredModels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

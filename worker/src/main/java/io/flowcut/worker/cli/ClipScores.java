@@ -2,11 +2,11 @@ package io.flowcut.worker.cli;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.benchmark.DatasetOpener;
-import io.flowcut.activities.dataset.benchmark.TrueClips.TrueClip;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.TrackAp;
 import io.flowcut.activities.evaluation.TrackEvaluation;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.GroundTruthClips.TrueClip;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.dataset.LabelRun;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.AssemblyJob;
 import io.flowcut.worker.run.JobOutput;

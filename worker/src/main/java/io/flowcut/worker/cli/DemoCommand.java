@@ -1,7 +1,7 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.TrackEvaluation;
-import io.flowcut.activities.storage.OutputNames;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.demo.DemoClip;

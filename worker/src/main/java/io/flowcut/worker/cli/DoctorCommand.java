@@ -1,11 +1,11 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.storage.Redaction;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.runtime.Cuda;
 import io.flowcut.activities.models.runtime.Devices;
 import io.flowcut.activities.models.runtime.Engines;
-import io.flowcut.activities.natives.NativeLibraries;
-import io.flowcut.activities.storage.Redaction;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.mlflow.ArtifactUploader;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingException;

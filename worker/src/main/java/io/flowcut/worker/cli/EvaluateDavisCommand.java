@@ -1,9 +1,9 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.dataset.benchmark.DavisFolders;
 import io.flowcut.activities.evaluation.davis.DavisEvaluator;
 import io.flowcut.activities.evaluation.davis.DavisResult;
-import io.flowcut.worker.tracking.Evaluation;
+import io.flowcut.activities.formats.benchmark.DavisFolders;
+import io.flowcut.worker.experiments.Evaluation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,7 +89,7 @@ final class EvaluateDavisCommand extends BaseCommand {
     private Optional<Path> sheet = Optional.empty();
 
     @Mixin
-    private FiguresOutput figures;
+    private MetricsOutput figures;
 
     @Override
     public Integer call() {

@@ -1,9 +1,9 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.mot.MotEvaluator;
 import io.flowcut.activities.evaluation.mot.MotOptions;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.worker.tracking.Evaluation;
+import io.flowcut.worker.experiments.Evaluation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ final class EvaluateMotCommand extends BaseCommand {
     private Optional<Integer> predictedFirstFrame = Optional.empty();
 
     @Mixin
-    private FiguresOutput figures;
+    private MetricsOutput figures;
 
     @Override
     public Integer call() {

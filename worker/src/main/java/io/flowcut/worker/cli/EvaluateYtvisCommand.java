@@ -1,9 +1,9 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.dataset.vis.VisFile;
-import io.flowcut.activities.evaluation.ytvis.ApFigures;
+import io.flowcut.activities.evaluation.ytvis.ApMetrics;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
-import io.flowcut.worker.tracking.Evaluation;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.worker.experiments.Evaluation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
     private Path found;
 
     @Mixin
-    private FiguresOutput figures;
+    private MetricsOutput figures;
 
     @Override
     public Integer call() {
@@ -79,7 +79,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
         }
     }
 
-    private void row(String name, ApFigures values) {
+    private void row(String name, ApMetrics values) {
         terminal().printf("%-24s", name);
         values.summary().values().forEach(value -> terminal().printf(" %7.4f", value));
         terminal().out().println();
@@ -100,7 +100,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
         return json;
     }
 
-    private static Map<String, Object> json(ApFigures values) {
+    private static Map<String, Object> json(ApMetrics values) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("summary", values.summary());
         json.put("precisionMeanByIouThreshold", values.precisionByThreshold());

@@ -1,17 +1,17 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.dataset.LabelRun;
-import io.flowcut.activities.dataset.benchmark.CompletePart;
-import io.flowcut.activities.dataset.benchmark.DatasetOpener;
-import io.flowcut.activities.dataset.benchmark.DatasetPart;
-import io.flowcut.activities.dataset.benchmark.LabelledDataset;
-import io.flowcut.activities.dataset.export.DatasetPictures;
-import io.flowcut.activities.dataset.export.Export;
-import io.flowcut.activities.dataset.export.ExportFormat;
-import io.flowcut.activities.dataset.export.PolygonLoss;
-import io.flowcut.activities.mask.Outline;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.formats.benchmark.CompletePart;
+import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetPart;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.export.DatasetImages;
+import io.flowcut.activities.formats.export.Export;
+import io.flowcut.activities.formats.export.ExportFormat;
+import io.flowcut.activities.formats.export.PolygonLoss;
+import io.flowcut.activities.objects.Outline;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
@@ -144,12 +144,12 @@ final class ExportCommand extends BaseCommand {
         return Files.isDirectory(absolute) ? absolute : absolute.resolveSibling("");
     }
 
-    private long withPictures(LabelledDataset dataset, boolean ours, ToLongFunction<DatasetPictures> reader) {
+    private long withPictures(LabelledDataset dataset, boolean ours, ToLongFunction<DatasetImages> reader) {
         Path folder = folder();
         FlowCutConfig config = new ConfigLoader(environment()).load(Optional.empty(), List.of());
         try (WorkFolder work = new WorkFolder();
                 Storage storage = new Storage(Job.store(config.storage(), (ours ? folder : work.path()).toString()))) {
-            return reader.applyAsLong(new DatasetPictures(dataset, folder, storage));
+            return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.dataset.RunManifest;
-import io.flowcut.activities.storage.Garbage;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Garbage;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.RunManifest;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
 import java.nio.file.Files;

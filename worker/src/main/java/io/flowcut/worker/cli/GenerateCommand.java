@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
 import io.flowcut.worker.report.RunSummary;

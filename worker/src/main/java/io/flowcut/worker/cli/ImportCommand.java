@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.dataset.correction.CvatImport;
+import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.worker.run.ImportRun;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.LabelJob;

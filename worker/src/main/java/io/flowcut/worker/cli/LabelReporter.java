@@ -1,10 +1,10 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.PreviewJob;
-import io.flowcut.worker.tracking.RunTracking;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;

@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
@@ -8,7 +9,6 @@ import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.install.HubModels;
 import io.flowcut.activities.models.store.install.ModelAdder;
 import io.flowcut.activities.models.store.install.ModelAdder.Added;
-import io.flowcut.activities.storage.AnyFiles;
 import io.flowcut.worker.config.FlowCutConfig;
 import java.io.PrintWriter;
 import java.nio.file.Path;

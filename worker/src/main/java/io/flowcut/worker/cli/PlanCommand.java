@@ -1,14 +1,14 @@
 package io.flowcut.worker.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.AnyFiles;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.label.Networks;
 import io.flowcut.activities.label.Proposer;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.storage.AnyFiles;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.RunSummary;

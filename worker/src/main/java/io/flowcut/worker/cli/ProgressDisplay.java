@@ -1,8 +1,8 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobStatus;
-import io.flowcut.worker.tracking.RunTracking;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.ResultJob;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.RemoteService;
-import io.flowcut.worker.tracking.RunTracking;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,10 +1,10 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.storage.SpelledPath;
+import io.flowcut.activities.base.storage.SpelledPath;
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.Pipeline;
-import io.flowcut.worker.tracking.RunTracking;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.flowcut.worker.cli;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;

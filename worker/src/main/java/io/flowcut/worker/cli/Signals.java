@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.step.Daemons;
+import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.worker.run.StopSignal;
 import java.io.PrintWriter;
 import java.lang.reflect.InvocationTargetException;

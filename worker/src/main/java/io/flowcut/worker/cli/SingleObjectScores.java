@@ -2,13 +2,13 @@ package io.flowcut.worker.cli;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.dataset.benchmark.DavisFolders;
 import io.flowcut.activities.evaluation.davis.DavisResult;
 import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator;
 import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator.Choice;
 import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator.Sequence;
 import io.flowcut.activities.evaluation.davis.WorstFrames;
+import io.flowcut.activities.formats.benchmark.DavisFolders;
+import io.flowcut.activities.output.OutputFolder;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

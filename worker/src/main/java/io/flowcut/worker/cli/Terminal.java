@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
 import java.io.PrintWriter;
 import java.util.Locale;
 

@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.error.ErrorType;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.TrainingJob;

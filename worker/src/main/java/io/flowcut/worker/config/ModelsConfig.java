@@ -1,8 +1,8 @@
 package io.flowcut.worker.config;
 
+import io.flowcut.activities.base.natives.UserCache;
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.store.ModelCache;
-import io.flowcut.activities.natives.UserCache;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import java.nio.file.Path;

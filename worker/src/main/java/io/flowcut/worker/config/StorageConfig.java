@@ -1,8 +1,8 @@
 package io.flowcut.worker.config;
 
-import io.flowcut.activities.natives.UserCache;
-import io.flowcut.activities.storage.Redaction;
-import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.base.natives.UserCache;
+import io.flowcut.activities.base.storage.Redaction;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;

@@ -1,14 +1,14 @@
 package io.flowcut.worker.config;
 
+import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.classes.ClassFile;
-import io.flowcut.activities.detection.DetectorClasses;
-import io.flowcut.activities.detection.DetectorModel;
+import io.flowcut.activities.classes.DetectorClasses;
 import io.flowcut.activities.label.Networks;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.prediction.TrainedModels;
-import io.flowcut.activities.storage.AnyFiles;
+import io.flowcut.activities.propose.detector.DetectorModel;
+import io.flowcut.activities.propose.model.TrainedModels;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;

@@ -1,13 +1,13 @@
 package io.flowcut.worker.demo;
 
-import io.flowcut.activities.mask.FrameObject;
-import io.flowcut.activities.mask.FrameObjects;
-import io.flowcut.activities.mask.LabelMap;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.matching.SegmentBuilder;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
-import io.flowcut.activities.matching.VideoTracks;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.track.SegmentBuilder;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.List;

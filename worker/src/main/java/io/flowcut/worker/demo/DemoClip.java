@@ -1,7 +1,7 @@
 package io.flowcut.worker.demo;
 
+import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.random.SeededRandom;
 import io.flowcut.worker.demo.Shake.Similarity;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.flowcut.worker.demo;
 
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.output.PalettePng;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;

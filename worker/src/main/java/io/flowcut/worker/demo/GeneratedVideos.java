@@ -1,9 +1,9 @@
 package io.flowcut.worker.demo;
 
-import io.flowcut.activities.matching.VideoTracks;
-import io.flowcut.activities.random.SeededRandom;
-import io.flowcut.activities.storage.JsonLines;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.random.SeededRandom;
+import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.error.FlowCutException;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.demo;
 
-import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.worker.demo.Shake.Similarity;
 
 /** One object of the demo clip: its shape, its texture and its path through the world. */

@@ -1,6 +1,6 @@
 package io.flowcut.worker.demo;
 
-import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.base.random.SeededRandom;
 import java.util.Arrays;
 
 /** A closed polygon about the origin: the shape of a demo object. */

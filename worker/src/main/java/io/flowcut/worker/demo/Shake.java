@@ -1,6 +1,6 @@
 package io.flowcut.worker.demo;
 
-import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.base.random.SeededRandom;
 
 /** The motion of the hand-held camera of the demo clip: a smooth random shake and a steady drift. */
 final class Shake {

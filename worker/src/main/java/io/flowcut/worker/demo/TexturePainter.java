@@ -1,6 +1,6 @@
 package io.flowcut.worker.demo;
 
-import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.base.random.SeededRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -5,7 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.uber.m3.tally.RootScopeBuilder;
 import com.uber.m3.tally.Scope;
 import com.uber.m3.tally.ScopeCloseException;
-import io.flowcut.activities.step.Daemons;
+import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.worker.config.MetricsConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;

@@ -1,9 +1,9 @@
 package io.flowcut.worker.observability;
 
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.StorageListener;
-import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.StorageListener;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.MetricsConfig;
 import io.temporal.client.WorkflowClientOptions;
 import io.temporal.common.interceptors.WorkerInterceptor;

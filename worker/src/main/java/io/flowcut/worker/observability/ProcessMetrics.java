@@ -1,6 +1,6 @@
 package io.flowcut.worker.observability;
 
-import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.observability;
 
-import io.flowcut.activities.step.Daemons;
+import io.flowcut.activities.base.step.Daemons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.observability;
 
-import io.flowcut.activities.step.StepStoppedException;
+import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.observability;
 
-import io.flowcut.activities.storage.StorageListener;
+import io.flowcut.activities.base.storage.StorageListener;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 

@@ -1,7 +1,7 @@
 package io.flowcut.worker.report;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

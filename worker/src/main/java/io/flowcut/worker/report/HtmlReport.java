@@ -6,23 +6,23 @@ import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.dataset.Lettering;
-import io.flowcut.activities.dataset.MaskOverlay;
-import io.flowcut.activities.dataset.PictureSheet;
-import io.flowcut.activities.dataset.correction.Corrections;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.MaskSpill;
-import io.flowcut.activities.matching.MasksByFrame;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.VideoTracks;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.output.ContactSheet;
+import io.flowcut.activities.output.Lettering;
+import io.flowcut.activities.output.MaskOverlay;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -99,7 +99,7 @@ public final class HtmlReport {
         Path temporary = out.resolve(OutputNames.REPORT + ".tmp");
         try {
             try (Writer writer = Files.newBufferedWriter(temporary, StandardCharsets.UTF_8)) {
-                PictureSheet sheet = writePage(writer, out, summary, videos, store);
+                ContactSheet sheet = writePage(writer, out, summary, videos, store);
                 Files.write(out.resolve(OutputNames.PREVIEW), sheet.png());
             }
             return Files.move(temporary, page, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -111,7 +111,7 @@ public final class HtmlReport {
     }
 
     /** Returns some frames with their labels, as {@link #writeData} does. */
-    private PictureSheet writePage(
+    private ContactSheet writePage(
             Writer writer, Path folder, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store)
             throws IOException {
         String template = resource("report.html")
@@ -122,13 +122,13 @@ public final class HtmlReport {
         writer.write(template, 0, data);
         JsonGenerator out = json.getFactory().createGenerator(writer);
         out.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
-        PictureSheet sheet = writeData(out, folder, summary, videos, store);
+        ContactSheet sheet = writeData(out, folder, summary, videos, store);
         out.flush();
         writer.write(template.substring(data + "@@DATA@@".length()));
         return sheet;
     }
 
-    private PictureSheet writeData(
+    private ContactSheet writeData(
             JsonGenerator out, Path folder, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store)
             throws IOException {
         int labelled = summary.counts().videos();
@@ -147,7 +147,7 @@ public final class HtmlReport {
             out.writeStringField("folder", folder.toAbsolutePath().normalize().toString());
         }
         out.writeArrayFieldStart("videos");
-        PictureSheet sheet = new PictureSheet();
+        ContactSheet sheet = new ContactSheet();
         int number = 0;
         boolean unlisted = false;
         for (VideoResult video : videos) {
@@ -183,7 +183,7 @@ public final class HtmlReport {
 
     /** Adds frames of a video, spread evenly over it. */
     private static void addTo(
-            PictureSheet sheet, VideoTracks tracks, LabelledFrames labelled, FrameSource frames, int most) {
+            ContactSheet sheet, VideoTracks tracks, LabelledFrames labelled, FrameSource frames, int most) {
         int count = Math.min(labelled.count(), most);
         MasksByFrame<Track> masks = new MasksByFrame<>(tracks.tracks(), Track::masks);
         for (int i = 0; i < count; i++) {

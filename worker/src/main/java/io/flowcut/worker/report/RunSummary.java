@@ -2,9 +2,9 @@ package io.flowcut.worker.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
-import io.flowcut.activities.dataset.Estimate;
-import io.flowcut.activities.dataset.labels.LabelSummary;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.formats.labels.LabelSummary;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.Estimate;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.dataset.ClassCounts;

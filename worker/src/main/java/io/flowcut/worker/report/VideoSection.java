@@ -1,18 +1,18 @@
 package io.flowcut.worker.report;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.flowcut.activities.dataset.correction.Corrections;
-import io.flowcut.activities.image.PictureEncoder;
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.corrections.Corrections;
+import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.MasksByFrame;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
-import io.flowcut.activities.prompts.GivenMasks;
-import io.flowcut.activities.storage.ComputedList;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.propose.prompts.GivenMasks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -237,8 +237,7 @@ public final class VideoSection {
     }
 
     private String picture(RgbImage frame) {
-        return "data:image/jpeg;base64,"
-                + Base64.getEncoder().encodeToString(PictureEncoder.jpeg(frame, width, height));
+        return "data:image/jpeg;base64," + Base64.getEncoder().encodeToString(ImageEncoder.jpeg(frame, width, height));
     }
 
     private static double rounded(double score) {

@@ -1,19 +1,19 @@
 package io.flowcut.worker.request;
 
-import io.flowcut.activities.step.ActivityBoundary;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.UnknownClasses;
+import io.flowcut.worker.experiments.RegisteredModels;
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.service.ServiceSetup;
-import io.flowcut.worker.tracking.RegisteredModels;
-import io.flowcut.worker.tracking.RunTracking;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelResult;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.request;
 
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.service.Pipeline;

@@ -1,15 +1,15 @@
 package io.flowcut.worker.request;
 
-import io.flowcut.activities.step.ActivityBoundary;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.experiments.SelfTrainingRun;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelComparison;
 import io.flowcut.worker.run.RequestedLabels;
-import io.flowcut.worker.tracking.SelfTrainingRun;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.Comparison;

@@ -2,13 +2,13 @@ package io.flowcut.worker.review;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.flowcut.activities.instances.sam.Click;
-import io.flowcut.activities.instances.sam.ClickTracker;
-import io.flowcut.activities.instances.sam.SoftMask;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.segment.sam.Click;
+import io.flowcut.activities.segment.sam.ClickTracker;
+import io.flowcut.activities.segment.sam.SoftMask;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.VideoInfo;
 import java.time.Duration;
 import java.util.List;
@@ -21,12 +21,12 @@ final class ClickTool implements AutoCloseable {
     /** A first click that is further from a mask than this share of its size is on another object. */
     private static final double NEAR = 0.25;
 
-    private final Sams sams;
+    private final SamSessions sams;
     private final Cache<String, Answer> answers =
             Caffeine.newBuilder().expireAfterAccess(Duration.ofHours(12)).build();
 
     /** On the video that was clicked in last. */
-    private Sams.@Nullable OnVideo open;
+    private SamSessions.@Nullable OnVideo open;
 
     /**
      * What a person did in one frame.
@@ -44,7 +44,7 @@ final class ClickTool implements AutoCloseable {
      */
     record Answer(String id, VideoInfo video, int frame, Rle mask, Optional<SoftMask> soft, boolean rough) {}
 
-    ClickTool(Sams sams) {
+    ClickTool(SamSessions sams) {
         this.sams = sams;
     }
 
@@ -54,7 +54,7 @@ final class ClickTool implements AutoCloseable {
             throw FlowCutException.badInput("the box", "it needs two corners");
         }
         int frame = video.labelled(prompt.frame());
-        Sams.OnVideo sam = open(video.info());
+        SamSessions.OnVideo sam = open(video.info());
         int seen = sam.view().at(frame);
         Optional<Rle> earlier = prompt.chosen().isEmpty()
                 ? mended(video, prompt)
@@ -97,9 +97,9 @@ final class ClickTool implements AutoCloseable {
                 .orElseThrow(() -> new Conflict("The server has forgotten this mask. Click again."));
     }
 
-    private Sams.OnVideo open(VideoInfo video) {
+    private SamSessions.OnVideo open(VideoInfo video) {
         if (open == null || !open.video().equals(video)) {
-            Sams.OnVideo next = sams.open(video);
+            SamSessions.OnVideo next = sams.open(video);
             close();
             open = next;
         }

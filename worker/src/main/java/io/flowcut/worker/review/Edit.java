@@ -2,7 +2,7 @@ package io.flowcut.worker.review;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.flowcut.activities.dataset.correction.TrackEdits;
+import io.flowcut.activities.corrections.TrackEdits;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;

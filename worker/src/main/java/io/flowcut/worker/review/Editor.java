@@ -1,7 +1,7 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.dataset.correction.TrackEdits;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.corrections.TrackEdits;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.RecentFrames;
 import io.flowcut.activities.video.SharedDecoders;

@@ -1,10 +1,10 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.dataset.correction.Corrections;
-import io.flowcut.activities.dataset.correction.TrackEdits;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.corrections.Corrections;
+import io.flowcut.activities.corrections.TrackEdits;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;

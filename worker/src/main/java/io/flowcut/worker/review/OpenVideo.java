@@ -1,11 +1,11 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.dataset.correction.Corrections;
-import io.flowcut.activities.dataset.correction.TrackEdits;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.corrections.Corrections;
+import io.flowcut.activities.corrections.TrackEdits;
+import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.video.View;
 import io.flowcut.worker.report.VideoSection;
 import io.flowcut.workflows.error.FlowCutException;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.mask.Box;
+import io.flowcut.workflows.video.Box;
 
 /** A rectangle in shares of the frame, as the page draws it. */
 record Place(float x, float y, float width, float height) {

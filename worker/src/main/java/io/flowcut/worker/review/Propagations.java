@@ -1,12 +1,12 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.dataset.correction.TrackEdits;
-import io.flowcut.activities.instances.sam.ClickTracker;
-import io.flowcut.activities.instances.sam.Propagation;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.corrections.TrackEdits;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.segment.sam.ClickTracker;
+import io.flowcut.activities.segment.sam.Propagation;
 import io.flowcut.activities.video.View;
 import io.flowcut.worker.review.QueuedObject.State;
 import io.flowcut.worker.review.QueuedObject.Status;
@@ -56,10 +56,10 @@ final class Propagations implements AutoCloseable {
     private final OpenLabels labels;
     private final Editor editor;
     private final Publisher publisher;
-    private final Sams sams;
+    private final SamSessions sams;
     private final Quiet clicks;
     private final Quiet requests;
-    private final Chore chore;
+    private final BackgroundTask chore;
 
     /** By their ids, which sort by time. */
     private final NavigableMap<String, QueuedObject> jobs = new ConcurrentSkipListMap<>();
@@ -79,7 +79,7 @@ final class Propagations implements AutoCloseable {
             OpenLabels labels,
             Editor editor,
             Publisher publisher,
-            Sams sams,
+            SamSessions sams,
             Quiet clicks,
             Quiet requests) {
         this.files = files;
@@ -92,7 +92,7 @@ final class Propagations implements AutoCloseable {
         this.requests = requests;
         WaitingObjects.read(files, output, Stored.class)
                 .forEach((id, stored) -> jobs.put(id, new QueuedObject(id, editor.reserve(), stored)));
-        chore = new Chore("propagation", "the masks of a marked object cannot be saved yet", this::work);
+        chore = new BackgroundTask("propagation", "the masks of a marked object cannot be saved yet", this::work);
         chore.start();
     }
 
@@ -256,7 +256,7 @@ final class Propagations implements AutoCloseable {
     private QueuedObject propagate(QueuedObject job) {
         change(job, State.RUNNING);
         Marked marked = job.marked;
-        try (Sams.OnVideo sam = sams.open(video(marked).info())) {
+        try (SamSessions.OnVideo sam = sams.open(video(marked).info())) {
             View view = sam.view();
             Rle seed = Objects.requireNonNull(job.masks.get(marked.frame()));
             view.span(view.at(marked.frame())).forEach(frame -> put(job, frame, seed));
@@ -296,7 +296,7 @@ final class Propagations implements AutoCloseable {
     }
 
     /** Carries the mask of a frame through a range of the view, at one end of which it lies. */
-    private void follow(QueuedObject job, Sams.OnVideo sam, int from, FrameRange range) {
+    private void follow(QueuedObject job, SamSessions.OnVideo sam, int from, FrameRange range) {
         if (range.size() == 1 || job.stopped) {
             return;
         }
@@ -317,7 +317,7 @@ final class Propagations implements AutoCloseable {
         }
     }
 
-    private static ClickTracker.Seen seen(QueuedObject job, Sams.OnVideo sam, int frame) {
+    private static ClickTracker.Seen seen(QueuedObject job, SamSessions.OnVideo sam, int frame) {
         return new ClickTracker.Seen(
                 sam.view().at(frame),
                 Objects.requireNonNull(job.masks.get(frame)),

@@ -1,6 +1,6 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.worker.run.FolderInUse;
 import io.flowcut.workflows.video.VideoInfo;
@@ -32,7 +32,7 @@ final class Publisher implements AutoCloseable {
 
     private final CorrectedOutput output;
     private final OpenLabels labels;
-    private final Chore chore;
+    private final BackgroundTask chore;
 
     // The monitor of the labels guards all that follows.
     private CorrectedOutput.@Nullable Writer writer;
@@ -60,7 +60,7 @@ final class Publisher implements AutoCloseable {
         this.labels = labels;
         seen = labels.start();
         all = output.isUnfinished();
-        chore = new Chore("publisher", "the edits are saved, but the labels cannot be written", () -> {
+        chore = new BackgroundTask("publisher", "the edits are saved, but the labels cannot be written", () -> {
             if (quiet.hasLasted(pause) && isPending()) {
                 publish(false);
             }

@@ -2,8 +2,8 @@ package io.flowcut.worker.review;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.flowcut.activities.instances.sam.SoftMask;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.segment.sam.SoftMask;
 import io.flowcut.worker.run.WaitingObjects;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;

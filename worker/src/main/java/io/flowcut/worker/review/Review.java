@@ -1,14 +1,14 @@
 package io.flowcut.worker.review;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.flowcut.activities.dataset.Estimate;
-import io.flowcut.activities.dataset.correction.Sample;
-import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.base.storage.Content;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.corrections.Sample;
 import io.flowcut.activities.models.objectness.ShippedEncoder;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.storage.Content;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.ModelsConfig;
@@ -33,7 +33,7 @@ final class Review implements AutoCloseable {
     private final OpenLabels labels;
     private final ModelRuntime runtime;
     private final Frames frames;
-    private final Chore reader;
+    private final BackgroundTask reader;
     private final Publisher publisher;
     private final Similarity similarity;
     private final ClickTool clicks;
@@ -92,7 +92,7 @@ final class Review implements AutoCloseable {
         publisher = new Publisher(output, labels, edits);
         similarity =
                 new Similarity(labels, storage.artifacts(), frames, new ShippedEncoder(runtime), requests, publisher);
-        Sams sams = new Sams(runtime, config.pipeline().outline(), storage.artifacts(), frames);
+        SamSessions sams = new SamSessions(runtime, config.pipeline().outline(), storage.artifacts(), frames);
         clicks = new ClickTool(sams);
         sampler = new Sampler(labels, publisher);
         propagations = new Propagations(
@@ -104,7 +104,7 @@ final class Review implements AutoCloseable {
                 sams,
                 clicking,
                 requests);
-        reader = new Chore("tracks", "the tracks cannot be read", this::readAll);
+        reader = new BackgroundTask("tracks", "the tracks cannot be read", this::readAll);
         reader.start();
     }
 

@@ -1,8 +1,8 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.dataset.Estimate;
-import io.flowcut.activities.natives.NativeLibraries;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.Estimate;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.workflows.error.ErrorType;

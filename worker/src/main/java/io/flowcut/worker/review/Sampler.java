@@ -1,11 +1,11 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.dataset.Estimate;
-import io.flowcut.activities.dataset.correction.Sample;
-import io.flowcut.activities.dataset.correction.Sample.Item;
-import io.flowcut.activities.matching.MasksByFrame;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.corrections.Sample;
+import io.flowcut.activities.corrections.Sample.Item;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.output.Estimate;
 import io.flowcut.workflows.error.FlowCutException;
 import java.time.LocalDate;
 import java.time.ZoneOffset;

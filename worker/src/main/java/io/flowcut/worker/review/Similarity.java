@@ -1,10 +1,10 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.classes.TrackEmbeddings;
-import io.flowcut.activities.mask.Embedding;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.encoder.ObjectCrop;
-import io.flowcut.activities.storage.ArtifactStore;
+import io.flowcut.activities.objects.Embedding;
 import io.flowcut.worker.review.VideoCard.TrackCard;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
@@ -31,7 +31,7 @@ final class Similarity implements AutoCloseable {
     private final Encoder encoder;
     private final Quiet quiet;
     private final Publisher publisher;
-    private final Chore chore;
+    private final BackgroundTask chore;
 
     /** By the look of their track. */
     private final Map<String, Embedding> embeddings = new ConcurrentHashMap<>();
@@ -56,7 +56,7 @@ final class Similarity implements AutoCloseable {
         this.frames = frames;
         this.encoder = encoder;
         this.quiet = quiet;
-        chore = new Chore("embeddings", "some tracks cannot be compared", this::embedChanges);
+        chore = new BackgroundTask("embeddings", "some tracks cannot be compared", this::embedChanges);
         chore.start();
     }
 

@@ -1,8 +1,8 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.dataset.Coverage;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.Coverage;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoResult;

@@ -1,10 +1,10 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.image.PictureEncoder;
+import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
 
 /** A track's tile in the gallery: the object with its boundary, and enough of its surroundings to tell it from a piece of something else. */
 final class Thumbnail {
@@ -51,7 +51,7 @@ final class Thumbnail {
                 }
             }
         }
-        return PictureEncoder.jpeg(new RgbImage(SIDE, SIDE, pixels), SIDE, SIDE);
+        return ImageEncoder.jpeg(new RgbImage(SIDE, SIDE, pixels), SIDE, SIDE);
     }
 
     /** At the border of the frame it is moved, not cut. */

@@ -1,14 +1,14 @@
 package io.flowcut.worker.review;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.classes.TrackEmbeddings;
-import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledTrack;
-import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.dataset.export.DoubtfulTracks;
 import io.flowcut.activities.evaluation.LabelChanges;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.export.DoubtfulTracks;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.worker.run.ComparedTracks;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.assembly.AssemblyRequest;

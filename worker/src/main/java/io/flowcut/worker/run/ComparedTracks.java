@@ -2,12 +2,12 @@ package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MappingIterator;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.LabelChanges.Matched;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,15 +1,15 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.dataset.FrameNames;
-import io.flowcut.activities.dataset.Outcomes;
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.MaskExport;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.GeneratedVideos;

@@ -1,11 +1,11 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.dataset.Outcomes;
-import io.flowcut.activities.dataset.correction.CheckedTracks;
-import io.flowcut.activities.dataset.correction.CvatImport;
-import io.flowcut.activities.matching.VideoTracks;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.corrections.CvatImport;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;

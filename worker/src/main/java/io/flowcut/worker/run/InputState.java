@@ -1,13 +1,13 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.MappingIterator;
-import io.flowcut.activities.dataset.LabelRun;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.api.SelfTrainRequest;

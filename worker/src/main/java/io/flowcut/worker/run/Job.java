@@ -1,11 +1,11 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.natives.NativeLibraries;
-import io.flowcut.activities.storage.AnyFiles;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.storage.AnyFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.service.FlowCutWorker;

@@ -1,17 +1,17 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.classes.CropFiles;
 import io.flowcut.activities.classes.ExampleFolder;
-import io.flowcut.activities.dataset.benchmark.DatasetOpener;
-import io.flowcut.activities.dataset.benchmark.LabelledDataset;
-import io.flowcut.activities.dataset.export.DatasetPictures;
-import io.flowcut.activities.dataset.export.ExampleExport;
+import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.export.DatasetImages;
+import io.flowcut.activities.formats.export.ExampleExport;
 import io.flowcut.activities.models.encoder.ObjectCrop;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -98,7 +98,7 @@ final class JobClasses {
             dataset.categories().forEach(category -> order.add(category.name()));
             new ExampleExport(
                             dataset,
-                            new DatasetPictures(
+                            new DatasetImages(
                                     dataset, labels.get().toAbsolutePath().normalize(), storage))
                     .namedByPeople(this::add);
         } else {

@@ -1,8 +1,8 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.step.Work;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.step.Work;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.worker.run.JobStatus.Gpu;
 import io.flowcut.worker.run.JobStatus.InWork;
 import io.flowcut.worker.run.JobStatus.Training;

@@ -1,7 +1,7 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.flowcut.activities.step.Work;
+import io.flowcut.activities.base.step.Work;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

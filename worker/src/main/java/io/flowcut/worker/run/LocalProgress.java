@@ -1,8 +1,8 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.step.Work;
-import io.flowcut.activities.step.WorkProgress;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.step.Work;
+import io.flowcut.activities.base.step.WorkProgress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;

@@ -1,10 +1,10 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.dataset.LabelRun;
-import io.flowcut.activities.storage.DiskFiles;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;

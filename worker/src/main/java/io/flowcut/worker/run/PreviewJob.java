@@ -1,8 +1,8 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.prompts.PromptSheet;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.service.Pipeline.Steps;

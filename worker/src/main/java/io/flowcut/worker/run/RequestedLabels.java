@@ -1,12 +1,12 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.MappingIterator;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.WorkflowIds;

@@ -1,7 +1,7 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.service.TemporalService;
 import io.flowcut.workflows.dataset.DatasetRequest;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.WorkflowIds;

@@ -1,14 +1,14 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.dataset.LabelRun;
-import io.flowcut.activities.dataset.Outcomes;
-import io.flowcut.activities.dataset.RunManifest;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.input.MovedVideos;
 import io.flowcut.workflows.ArtifactRef;

@@ -2,10 +2,10 @@ package io.flowcut.worker.run;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.correction.CvatImport;
-import io.flowcut.activities.dataset.correction.VideoNames;
-import io.flowcut.activities.dataset.labels.CvatTask;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.corrections.CvatImport;
+import io.flowcut.activities.corrections.VideoNames;
+import io.flowcut.activities.formats.labels.CvatTask;
 import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;

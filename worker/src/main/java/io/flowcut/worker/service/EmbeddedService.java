@@ -1,6 +1,6 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.activities.step.Daemons;
+import io.flowcut.activities.base.step.Daemons;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowClientOptions;
 import io.temporal.serviceclient.WorkflowServiceStubs;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.activities.dataset.OutputFolder;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.Host;
 import io.flowcut.activities.label.Networks;
 import io.flowcut.activities.label.VideoPredictor;
@@ -14,8 +14,8 @@ import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.Trainable;
-import io.flowcut.activities.prediction.TrainedModels;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.propose.model.TrainedModels;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.activities.training.input.LabelledVideos;

@@ -1,7 +1,7 @@
 package io.flowcut.worker.service;
 
 import com.google.protobuf.ByteString;
-import io.flowcut.activities.step.ActivityBoundary;
+import io.flowcut.activities.base.step.ActivityBoundary;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

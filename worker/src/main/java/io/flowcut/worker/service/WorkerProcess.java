@@ -1,8 +1,8 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.service.Pipeline.Steps;

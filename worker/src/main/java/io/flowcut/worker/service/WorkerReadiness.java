@@ -1,8 +1,8 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.activities.step.Daemons;
-import io.flowcut.activities.storage.ArtifactSink;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.step.Daemons;
+import io.flowcut.activities.base.storage.ArtifactSink;
+import io.flowcut.activities.base.storage.Storage;
 import io.temporal.common.interceptors.WorkerInterceptor;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.testing.S3Server;
 import java.awt.image.BufferedImage;
 import java.io.IOException;

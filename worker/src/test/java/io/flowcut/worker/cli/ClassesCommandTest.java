@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.flowcut.activities.mask.Embedding;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.models.encoder.TextEncoder;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.objects.Embedding;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.video.ModelUse;

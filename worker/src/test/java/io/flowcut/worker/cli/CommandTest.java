@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.service.Pipeline;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.output.PalettePng;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.flowcut.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.dataset.export.ExportFormat;
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.formats.export.ExportFormat;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.PalettePng;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.LabelMap;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.PalettePng;
+import io.flowcut.workflows.video.Box;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

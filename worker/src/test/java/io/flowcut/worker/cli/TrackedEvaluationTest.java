@@ -3,7 +3,7 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;

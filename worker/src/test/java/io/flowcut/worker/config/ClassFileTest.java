@@ -3,9 +3,9 @@ package io.flowcut.worker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.classes.ClassFile;
-import io.flowcut.activities.storage.DiskFiles;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.offset;
 
-import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.worker.demo.Shake.Similarity;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

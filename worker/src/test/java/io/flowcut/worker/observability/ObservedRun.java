@@ -1,9 +1,9 @@
 package io.flowcut.worker.observability;
 
-import io.flowcut.activities.storage.ArtifactSink;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.base.storage.ArtifactSink;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;

@@ -2,7 +2,7 @@ package io.flowcut.worker.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.step.StepStoppedException;
+import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.micrometer.prometheusmetrics.PrometheusConfig;

@@ -1,8 +1,8 @@
 package io.flowcut.worker.review;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.objects.Rle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import static io.flowcut.worker.review.Reviewed.tracks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.worker.run.Outputs;
 import io.flowcut.worker.service.ProgramProcess;

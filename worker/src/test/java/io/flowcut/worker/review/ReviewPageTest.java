@@ -6,10 +6,10 @@ import static io.flowcut.worker.review.Reviewed.tracks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.image.PlaneFilter;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.worker.service.ProgramProcess;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

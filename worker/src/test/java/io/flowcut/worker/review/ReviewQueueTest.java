@@ -8,10 +8,10 @@ import static io.flowcut.worker.review.Reviewed.tracks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.instances.sam.Click;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.segment.sam.Click;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.worker.run.Outputs;
 import java.io.IOException;

@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.dataset.Outcomes;
-import io.flowcut.activities.dataset.RunManifest;
-import io.flowcut.activities.dataset.correction.CheckedTracks;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;

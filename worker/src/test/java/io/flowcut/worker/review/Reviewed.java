@@ -3,12 +3,12 @@ package io.flowcut.worker.review;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Outputs;

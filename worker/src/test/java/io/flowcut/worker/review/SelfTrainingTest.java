@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;

@@ -2,9 +2,9 @@ package io.flowcut.worker.review;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;

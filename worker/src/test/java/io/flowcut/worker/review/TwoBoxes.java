@@ -1,7 +1,7 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.file.Files;

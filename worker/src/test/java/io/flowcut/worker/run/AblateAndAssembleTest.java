@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.storage.OutputNames;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.TrackingEvent;
 import java.io.IOException;

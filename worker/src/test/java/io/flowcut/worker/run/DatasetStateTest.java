@@ -2,8 +2,8 @@ package io.flowcut.worker.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.storage.FileArtifactStore;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.FileArtifactStore;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.AssemblyConfig;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.storage.FileSystem;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.testing.FaultyProxy;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.workflows.error.FlowCutException;

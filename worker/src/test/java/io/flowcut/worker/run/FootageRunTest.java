@@ -3,8 +3,8 @@ package io.flowcut.worker.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Pictures;
 import java.awt.image.BufferedImage;

@@ -3,10 +3,10 @@ package io.flowcut.worker.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
-import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.testing.Golden;
 import java.io.IOException;
 import java.nio.file.Path;

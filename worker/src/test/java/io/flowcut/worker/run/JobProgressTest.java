@@ -2,8 +2,8 @@ package io.flowcut.worker.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.step.Work;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.step.Work;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.service.EmbeddedService;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.mask2former.ColourModel;
 import io.flowcut.activities.models.mask2former.Mask2Former;
 import io.flowcut.activities.models.trained.Trainable;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.training.input.RedBoxes;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.testing.CompatibleS3;
 import io.flowcut.activities.testing.FaultyProxy;
 import io.flowcut.activities.testing.S3Server;

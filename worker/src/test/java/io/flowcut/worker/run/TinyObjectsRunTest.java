@@ -2,9 +2,9 @@ package io.flowcut.worker.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.dataset.PalettePng;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.FrameSource;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.flowcut.worker.scale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
-import io.flowcut.activities.dataset.Outcomes;
-import io.flowcut.activities.storage.ArtifactSink;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.FileArtifactStore;
+import io.flowcut.activities.base.storage.ArtifactSink;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileArtifactStore;
+import io.flowcut.activities.output.Outcomes;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.PipelineConfig;

@@ -2,8 +2,8 @@ package io.flowcut.worker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.step.ActivityBoundary;
-import io.flowcut.activities.step.StepProgress;
+import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.PipelineConfig;

@@ -2,7 +2,7 @@ package io.flowcut.worker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.testing.FaultyProxy;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.testing.SmallDisk;

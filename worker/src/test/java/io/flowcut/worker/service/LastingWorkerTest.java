@@ -3,7 +3,7 @@ package io.flowcut.worker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;

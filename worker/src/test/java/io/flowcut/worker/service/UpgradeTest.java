@@ -3,7 +3,7 @@ package io.flowcut.worker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.worker.run.Outputs;
 import io.flowcut.worker.service.ProgramProcess.Release;

@@ -3,8 +3,8 @@ package io.flowcut.worker.training;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.training.input.RedBoxes;
 import io.flowcut.mlflow.RealMlflow;

@@ -1,8 +1,8 @@
 package io.flowcut.worker.training;
 
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.Host;
 import io.flowcut.activities.label.Networks;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.testing.FakeTraining;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.worker.FlowCut;

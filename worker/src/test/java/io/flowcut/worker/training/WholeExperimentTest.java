@@ -3,10 +3,10 @@ package io.flowcut.worker.training;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.storage.AnyFiles;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OutputNames;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.AnyFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.FakeTraining;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.mlflow.ArtifactUploader;

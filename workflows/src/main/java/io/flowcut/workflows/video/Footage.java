@@ -18,7 +18,7 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Footage(
         LabelledFrames labelled,
-        Area region,
+        Box region,
         boolean bars,
         List<Overlay> overlays,
         double stride,
@@ -37,11 +37,11 @@ public record Footage(
 
     /** Something that is fixed to the frame, from the frame {@code first} to before {@code end}. */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    public record Overlay(Area area, int first, int end) {}
+    public record Overlay(Box area, int first, int end) {}
 
     /** Of a video that is labelled whole, and as it is. */
     public static Footage plain(int frames, int width, int height) {
         return new Footage(
-                LabelledFrames.all(frames), new Area(0, 0, width, height), false, List.of(), 1, 0, SDR, false);
+                LabelledFrames.all(frames), new Box(0, 0, width, height), false, List.of(), 1, 0, SDR, false);
     }
 }

@@ -81,7 +81,7 @@ public record VideoInfo(
 
     /** The view as a video of its own: steps find objects in it, and know nothing of the rest. */
     public VideoInfo view() {
-        Area region = footage().region();
+        Box region = footage().region();
         return distinct.map(left -> new VideoInfo(
                         source, left.digest(), left.frames(), region.width(), region.height(), left.index(), warnings))
                 .orElse(this);

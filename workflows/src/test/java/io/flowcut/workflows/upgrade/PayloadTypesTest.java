@@ -96,8 +96,9 @@ public class PayloadTypesTest {
                 .findProperties();
     }
 
+    /** Payloads do not name their types, so a type may be renamed; the released list keeps the name that it had. */
     private static String name(Type type) {
-        return type.getTypeName().replaceAll("([a-z]+\\.)+", "");
+        return type.getTypeName().replaceAll("([a-z]+\\.)+", "").replaceAll("\\bBox\\b", "Area");
     }
 
     /** The fields, each with its type and the words that it may hold, and the parameters of all that workers are called by. */

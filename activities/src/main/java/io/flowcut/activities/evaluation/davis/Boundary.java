@@ -1,6 +1,6 @@
 package io.flowcut.activities.evaluation.davis;
 
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.objects.LabelMap;
 import java.util.Arrays;
 import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.javacpp.FloatPointer;

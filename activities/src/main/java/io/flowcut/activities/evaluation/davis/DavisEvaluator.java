@@ -2,10 +2,10 @@ package io.flowcut.activities.evaluation.davis;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.dataset.benchmark.FrameFiles;
-import io.flowcut.activities.dataset.benchmark.MaskFolder;
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.output.PalettePng;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;

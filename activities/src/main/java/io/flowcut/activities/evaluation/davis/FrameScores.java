@@ -1,6 +1,6 @@
 package io.flowcut.activities.evaluation.davis;
 
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.objects.LabelMap;
 
 /**
  * J and F of every true object with every found one, in one frame.

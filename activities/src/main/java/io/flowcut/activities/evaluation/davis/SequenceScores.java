@@ -2,7 +2,7 @@ package io.flowcut.activities.evaluation.davis;
 
 import io.flowcut.activities.evaluation.davis.DavisResult.Statistics;
 import io.flowcut.activities.evaluation.davis.DavisResult.Subject;
-import io.flowcut.activities.mask.HungarianAssignment;
+import io.flowcut.activities.objects.HungarianAssignment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.flowcut.activities.evaluation.davis;
 
-import io.flowcut.activities.dataset.MaskOverlay;
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.dataset.PictureSheet;
-import io.flowcut.activities.dataset.benchmark.DavisFolders;
-import io.flowcut.activities.dataset.benchmark.FrameFiles;
-import io.flowcut.activities.dataset.benchmark.MaskFolder;
 import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator.Sequence;
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.formats.benchmark.DavisFolders;
+import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.output.ContactSheet;
+import io.flowcut.activities.output.MaskOverlay;
+import io.flowcut.activities.output.PalettePng;
 import java.awt.Color;
 import java.awt.Graphics2D;
 import java.awt.image.BufferedImage;
@@ -41,7 +41,7 @@ public final class WorstFrames {
             addWorst(cells, sequence, frames / 2, frames);
         }
         cells.sort(Comparator.comparingDouble(Cell::region));
-        PictureSheet sheet = new PictureSheet();
+        ContactSheet sheet = new ContactSheet();
         cells.forEach(cell -> draw(sheet, cell, truth, found));
         return sheet.png();
     }
@@ -54,7 +54,7 @@ public final class WorstFrames {
                 .ifPresent(cells::add);
     }
 
-    private static void draw(PictureSheet sheet, Cell cell, DavisFolders truth, Path found) {
+    private static void draw(ContactSheet sheet, Cell cell, DavisFolders truth, Path found) {
         Function<Path, Path> file =
                 root -> FrameFiles.maskOf(root.resolve(cell.sequence())).apply(cell.frame());
         PalettePng png = new PalettePng();

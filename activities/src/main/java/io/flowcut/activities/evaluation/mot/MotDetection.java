@@ -1,7 +1,7 @@
 package io.flowcut.activities.evaluation.mot;
 
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

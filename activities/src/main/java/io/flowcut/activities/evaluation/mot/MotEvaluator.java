@@ -2,15 +2,15 @@ package io.flowcut.activities.evaluation.mot;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.Coverage;
-import io.flowcut.activities.dataset.FrameNames;
-import io.flowcut.activities.dataset.LabelRun;
-import io.flowcut.activities.dataset.benchmark.DatasetOpener;
-import io.flowcut.activities.dataset.benchmark.DatasetPart;
-import io.flowcut.activities.dataset.benchmark.LabelledDataset;
-import io.flowcut.activities.dataset.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.storage.DiskFiles;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetPart;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.output.Coverage;
+import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.LabelRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

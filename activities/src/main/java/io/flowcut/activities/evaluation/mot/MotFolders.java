@@ -2,13 +2,13 @@ package io.flowcut.activities.evaluation.mot;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.classes.ClassFile;
-import io.flowcut.activities.dataset.benchmark.DavisFolders;
-import io.flowcut.activities.dataset.benchmark.FrameFiles;
-import io.flowcut.activities.dataset.benchmark.TrueClips;
-import io.flowcut.activities.dataset.export.MotExport;
-import io.flowcut.activities.storage.DiskFiles;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.formats.benchmark.DavisFolders;
+import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.formats.benchmark.GroundTruthClips;
+import io.flowcut.activities.formats.export.MotExport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class MotFolders {
         }
         Map<String, Path> folders = new TreeMap<>();
         if (!entries(path).filter(Files::isDirectory).toList().isEmpty()) {
-            TrueClips.in(path).forEach(clip -> folders.put(clip.name(), clip.masks()));
+            GroundTruthClips.in(path).forEach(clip -> folders.put(clip.name(), clip.masks()));
         }
         if (folders.isEmpty()) {
             throw badInput(

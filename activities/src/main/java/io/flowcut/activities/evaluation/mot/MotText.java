@@ -2,11 +2,11 @@ package io.flowcut.activities.evaluation.mot;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.labels.Label;
-import io.flowcut.activities.dataset.labels.MotLabels;
-import io.flowcut.activities.dataset.labels.Shape;
+import io.flowcut.activities.formats.labels.Label;
+import io.flowcut.activities.formats.labels.MotLabels;
+import io.flowcut.activities.formats.labels.Shape;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.objects.Rle;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;

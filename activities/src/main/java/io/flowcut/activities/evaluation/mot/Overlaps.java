@@ -1,6 +1,6 @@
 package io.flowcut.activities.evaluation.mot;
 
-import io.flowcut.activities.mask.HungarianAssignment;
+import io.flowcut.activities.objects.HungarianAssignment;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

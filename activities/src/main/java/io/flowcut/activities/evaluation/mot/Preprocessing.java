@@ -1,9 +1,9 @@
 package io.flowcut.activities.evaluation.mot;
 
-import io.flowcut.activities.dataset.labels.MotLabels;
 import io.flowcut.activities.evaluation.mot.Overlaps.Overlap;
 import io.flowcut.activities.evaluation.mot.Overlaps.Pair;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.formats.labels.MotLabels;
+import io.flowcut.activities.objects.Rle;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

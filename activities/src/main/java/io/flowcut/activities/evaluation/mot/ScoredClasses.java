@@ -2,7 +2,7 @@ package io.flowcut.activities.evaluation.mot;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.labels.MotLabels;
+import io.flowcut.activities.formats.labels.MotLabels;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.evaluation.ytvis;
 
-import io.flowcut.activities.dataset.vis.VisFile;
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.Rle;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.evaluation.ytvis;
 
-import io.flowcut.activities.dataset.vis.VisFile;
 import io.flowcut.activities.evaluation.ytvis.VideoMatches.Instance;
+import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,9 +34,9 @@ public final class YtvisEvaluator {
             int videos,
             int annotations,
             int results,
-            ApFigures classAware,
-            Map<Integer, ApFigures> perCategory,
-            ApFigures classAgnostic) {}
+            ApMetrics classAware,
+            Map<Integer, ApMetrics> perCategory,
+            ApMetrics classAgnostic) {}
 
     private record Key(int category, Thresholds.Area range) {}
 
@@ -63,19 +63,19 @@ public final class YtvisEvaluator {
                 .forEach(
                         video -> video.forEach((key, match) -> matches.computeIfAbsent(key, unused -> new ArrayList<>())
                                 .add(match)));
-        ApFigures.Curves curves = (category, range, most) ->
+        ApMetrics.Curves curves = (category, range, most) ->
                 PrecisionCurve.of(matches.getOrDefault(new Key(category, range), List.of()), most);
-        Map<Integer, ApFigures> perCategory = new LinkedHashMap<>();
+        Map<Integer, ApMetrics> perCategory = new LinkedHashMap<>();
         for (int category : categories) {
-            perCategory.put(category, ApFigures.of(List.of(category), curves));
+            perCategory.put(category, ApMetrics.of(List.of(category), curves));
         }
         return new Result(
                 videos.size(),
                 truth.annotations().size(),
                 results.annotations().size(),
-                ApFigures.of(categories, curves),
+                ApMetrics.of(categories, curves),
                 perCategory,
-                ApFigures.of(List.of(AGNOSTIC), curves));
+                ApMetrics.of(List.of(AGNOSTIC), curves));
     }
 
     private static Map<Key, VideoMatches> video(

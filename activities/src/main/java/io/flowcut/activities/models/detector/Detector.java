@@ -1,7 +1,7 @@
 package io.flowcut.activities.models.detector;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.FrameObject;
+import io.flowcut.activities.objects.FrameObject;
 import java.util.List;
 
 /** A network that finds the objects of an image. Thread-safe. */

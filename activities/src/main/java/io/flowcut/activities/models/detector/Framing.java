@@ -1,15 +1,15 @@
 package io.flowcut.activities.models.detector;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.FrameObject;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.models.trained.Resampler.AxisTaps;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
 import java.awt.geom.Rectangle2D;
 import java.util.Arrays;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.flowcut.activities.models.detector;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.architecture.Texture;
@@ -15,6 +14,7 @@ import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;

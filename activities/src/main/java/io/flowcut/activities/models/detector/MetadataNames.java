@@ -2,9 +2,9 @@ package io.flowcut.activities.models.detector;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.store.DetectorCard;
-import io.flowcut.activities.storage.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

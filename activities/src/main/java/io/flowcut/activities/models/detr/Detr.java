@@ -2,6 +2,7 @@ package io.flowcut.activities.models.detr;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.detector.DetectorDescription;
 import io.flowcut.activities.models.detector.GraphDetector;
@@ -11,7 +12,6 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.TransformersConfig;
-import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;

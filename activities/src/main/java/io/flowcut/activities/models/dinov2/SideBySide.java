@@ -1,8 +1,8 @@
 package io.flowcut.activities.models.dinov2;
 
 import ai.djl.pytorch.jni.JniUtils;
+import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.models.layers.Tensor;
-import io.flowcut.activities.step.Failures;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

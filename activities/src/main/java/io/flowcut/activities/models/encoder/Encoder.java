@@ -1,6 +1,6 @@
 package io.flowcut.activities.models.encoder;
 
-import io.flowcut.activities.mask.Embedding;
+import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 

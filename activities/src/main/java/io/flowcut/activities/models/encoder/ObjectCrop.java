@@ -1,9 +1,9 @@
 package io.flowcut.activities.models.encoder;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;

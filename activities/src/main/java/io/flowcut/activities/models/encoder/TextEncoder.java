@@ -1,6 +1,6 @@
 package io.flowcut.activities.models.encoder;
 
-import io.flowcut.activities.mask.Embedding;
+import io.flowcut.activities.objects.Embedding;
 import java.util.List;
 
 /** An encoder that embeds phrases in the same space as objects. */

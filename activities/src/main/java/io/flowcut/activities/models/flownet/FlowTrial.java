@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.flownet;
 
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.architecture.Normalisation;
@@ -7,8 +9,6 @@ import io.flowcut.activities.models.architecture.Texture;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.motion.FlowField;
-import io.flowcut.activities.motion.Median;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;

@@ -1,5 +1,8 @@
 package io.flowcut.activities.models.flownet;
 
+import io.flowcut.activities.flow.FlowEstimator;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.ImagePair;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.layers.Tensor;
@@ -9,9 +12,6 @@ import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.motion.FlowEstimator;
-import io.flowcut.activities.motion.FlowField;
-import io.flowcut.activities.motion.PicturePair;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -58,11 +58,11 @@ public final class NetworkFlow implements FlowEstimator {
 
     @Override
     public FlowField estimate(RgbImage from, RgbImage to) {
-        return estimateAll(List.of(new PicturePair(from, to))).get(0);
+        return estimateAll(List.of(new ImagePair(from, to))).get(0);
     }
 
     @Override
-    public List<FlowField> estimateAll(List<PicturePair> pairs) {
+    public List<FlowField> estimateAll(List<ImagePair> pairs) {
         if (pairs.isEmpty()) {
             return List.of();
         }
@@ -71,11 +71,11 @@ public final class NetworkFlow implements FlowEstimator {
         return batchSize(first.width(), first.height()).run(pairs, slice -> run(slice, size));
     }
 
-    private List<FlowField> run(List<PicturePair> pairs, ImageSize field) {
+    private List<FlowField> run(List<ImagePair> pairs, ImageSize field) {
         ImageSize size = model.card().input().fixedSize().orElse(field);
         List<RgbImage> from = new ArrayList<>(pairs.size());
         List<RgbImage> to = new ArrayList<>(pairs.size());
-        for (PicturePair pair : pairs) {
+        for (ImagePair pair : pairs) {
             from.add(pair.from());
             to.add(pair.to());
         }

@@ -1,8 +1,8 @@
 package io.flowcut.activities.models.hub;
 
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.hub.HubConnection.Content;
 import io.flowcut.activities.models.hub.HubConnection.RemoteFile;
-import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;

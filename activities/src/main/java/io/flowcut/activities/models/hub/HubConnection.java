@@ -1,7 +1,7 @@
 package io.flowcut.activities.models.hub;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;

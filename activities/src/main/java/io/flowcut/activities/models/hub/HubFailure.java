@@ -1,6 +1,6 @@
 package io.flowcut.activities.models.hub;
 
-import io.flowcut.activities.storage.Redaction;
+import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.flowcut.activities.models.mask2former;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.FrameObject;
-import io.flowcut.activities.mask.Identity;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Identity;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.flowcut.activities.models.mask2former;
 
 import io.flowcut.activities.image.PlaneFilter;
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 
 /**

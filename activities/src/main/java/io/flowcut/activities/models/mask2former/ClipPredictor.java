@@ -1,11 +1,11 @@
 package io.flowcut.activities.models.mask2former;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Resampler;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.video.VideoInfo;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

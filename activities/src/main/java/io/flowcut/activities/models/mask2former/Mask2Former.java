@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.mask2former;
 
+import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -11,8 +13,6 @@ import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.Trainable;
-import io.flowcut.activities.storage.Scratch;
-import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;

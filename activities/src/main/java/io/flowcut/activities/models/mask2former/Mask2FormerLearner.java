@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDManager;
+import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
@@ -9,7 +10,6 @@ import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.MaskLoss;
-import io.flowcut.activities.step.ReadAhead;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.nio.file.Path;

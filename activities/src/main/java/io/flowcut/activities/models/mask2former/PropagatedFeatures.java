@@ -1,12 +1,12 @@
 package io.flowcut.activities.models.mask2former;
 
+import io.flowcut.activities.flow.BilinearSampler;
+import io.flowcut.activities.flow.DisFlow;
+import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.Resampler;
-import io.flowcut.activities.motion.BilinearSampler;
-import io.flowcut.activities.motion.DisFlow;
-import io.flowcut.activities.motion.FlowField;
 import io.flowcut.workflows.config.FlowConfig;
 
 /**

@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.objectness;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
@@ -9,7 +10,6 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.natives.NativeLibraries;
 import java.util.List;
 
 /**

@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.objectness;
 
-import io.flowcut.activities.mask.Embedding;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.models.layers.Tensor;
@@ -10,6 +9,7 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 

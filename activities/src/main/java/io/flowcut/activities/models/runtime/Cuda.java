@@ -2,7 +2,7 @@ package io.flowcut.activities.models.runtime;
 
 import ai.djl.util.cuda.CudaUtils;
 import com.sun.jna.NativeLibrary;
-import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.base.natives.NativeLibraries;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.flowcut.activities.models.runtime;
 
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
-import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.function.Function;
 

@@ -1,7 +1,7 @@
 package io.flowcut.activities.models.runtime;
 
-import io.flowcut.activities.step.Failures;
-import io.flowcut.activities.step.StepStoppedException;
+import io.flowcut.activities.base.step.Failures;
+import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,6 @@
 package io.flowcut.activities.models.sam2;
 
-import io.flowcut.activities.mask.Box;
+import io.flowcut.workflows.video.Box;
 
 /**
  * Says which object is meant.

@@ -1,14 +1,14 @@
 package io.flowcut.activities.models.sam2;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.architecture.Texture;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package io.flowcut.activities.models.siglip;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Embedding;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.encoder.ObjectCrop;
+import io.flowcut.activities.objects.Embedding;
 import java.util.List;
 import java.util.stream.IntStream;
 

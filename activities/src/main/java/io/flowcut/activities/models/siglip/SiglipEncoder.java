@@ -1,11 +1,11 @@
 package io.flowcut.activities.models.siglip;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Embedding;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.models.encoder.TextEncoder;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.flowcut.activities.models.solo;
 
+import io.flowcut.activities.base.random.SeededRandom;
+import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
-import io.flowcut.activities.random.SeededRandom;
-import io.flowcut.activities.storage.Scratch;
-import io.flowcut.activities.storage.StepKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

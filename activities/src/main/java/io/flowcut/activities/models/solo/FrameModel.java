@@ -2,7 +2,6 @@ package io.flowcut.activities.models.solo;
 
 import ai.djl.inference.Predictor;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.Graph;
@@ -10,6 +9,7 @@ import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.InstanceModel.Summary;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.nio.ByteBuffer;

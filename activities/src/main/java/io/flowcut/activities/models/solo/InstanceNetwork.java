@@ -2,9 +2,6 @@ package io.flowcut.activities.models.solo;
 
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Embedding;
-import io.flowcut.activities.mask.FrameObject;
-import io.flowcut.activities.mask.Rle;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.Graph;
@@ -12,6 +9,9 @@ import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Rle;
 import java.util.List;
 
 /** The {@link SoloHead} that ships with FlowCut, on the backbone of the {@link ObjectnessNetwork}. It takes images of any size. Thread-safe. */

@@ -1,10 +1,10 @@
 package io.flowcut.activities.models.solo;
 
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.BoxedMask;
-import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;

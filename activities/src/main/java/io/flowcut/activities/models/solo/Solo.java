@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.solo;
 
+import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ComputeDevice;
@@ -12,7 +13,6 @@ import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.Trainable;
-import io.flowcut.activities.storage.Scratch;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.flowcut.activities.models.solo;
 
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
-import io.flowcut.activities.storage.Json;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.flowcut.activities.models.solo;
 
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
-import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

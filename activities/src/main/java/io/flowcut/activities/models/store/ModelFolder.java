@@ -1,6 +1,6 @@
 package io.flowcut.activities.models.store;
 
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package io.flowcut.activities.models.tokens;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Embedding;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.architecture.Normalisation;
@@ -10,6 +9,7 @@ import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.config.FeaturesConfig;
 import java.util.Arrays;
 import java.util.Collections;

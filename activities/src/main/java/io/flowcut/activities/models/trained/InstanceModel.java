@@ -1,8 +1,8 @@
 package io.flowcut.activities.models.trained;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.flowcut.activities.models.trained;
 
+import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
-import io.flowcut.activities.storage.Scratch;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.nio.file.Path;

@@ -1,17 +1,17 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource.ObjectLabel;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.models.trained.Resampler.AxisTaps;
-import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.workflows.config.AugmentationConfig;
+import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

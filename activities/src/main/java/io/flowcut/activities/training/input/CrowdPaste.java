@@ -1,16 +1,16 @@
 package io.flowcut.activities.training.input;
 
+import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.BoxedMask;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.models.trained.ClipSource.ObjectLabel;
 import io.flowcut.activities.models.trained.Resampler;
-import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.training.input.ClipCanvas.ColourChange;
+import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.List;
 

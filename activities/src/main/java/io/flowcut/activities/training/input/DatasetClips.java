@@ -1,15 +1,15 @@
 package io.flowcut.activities.training.input;
 
+import io.flowcut.activities.base.random.SeededRandom;
+import io.flowcut.activities.base.step.ReadAhead;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
-import io.flowcut.activities.random.SeededRandom;
-import io.flowcut.activities.step.ReadAhead;
-import io.flowcut.activities.storage.StepKey;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;
 import io.flowcut.activities.training.input.ClipCanvas.ColourChange;

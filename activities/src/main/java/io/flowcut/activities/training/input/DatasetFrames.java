@@ -2,15 +2,15 @@ package io.flowcut.activities.training.input;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.Resampler;
-import io.flowcut.activities.storage.Scratch;
-import io.flowcut.activities.storage.StepKey;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import io.flowcut.activities.video.FrameSource;

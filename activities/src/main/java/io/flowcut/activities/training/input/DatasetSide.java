@@ -2,9 +2,9 @@ package io.flowcut.activities.training.input;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.dataset.vis.VisFile;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.flowcut.activities.training.input;
 
+import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.storage.Scratch;
-import io.flowcut.activities.storage.StepKey;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import java.io.DataOutputStream;
 import java.nio.ByteBuffer;

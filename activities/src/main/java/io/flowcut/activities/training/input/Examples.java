@@ -1,6 +1,6 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import java.util.List;

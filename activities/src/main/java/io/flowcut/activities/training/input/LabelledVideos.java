@@ -1,8 +1,8 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.dataset.benchmark.FrameFiles;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.video.EarlierReading;
 import io.flowcut.activities.video.FrameSource;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.dataset.vis.VisFile;
-import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import io.flowcut.activities.training.input.Examples.Example;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.flowcut.activities.training.rounds;
 
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.VideoPredictor;
-import io.flowcut.activities.matching.MaskSpill;
-import io.flowcut.activities.matching.SegmentBuilder;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.VideoTracks;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.JsonLines;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.track.SegmentBuilder;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide;

@@ -1,10 +1,10 @@
 package io.flowcut.activities.training.rounds;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.dataset.LabelRun;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.workflows.error.FlowCutException;

@@ -1,14 +1,14 @@
 package io.flowcut.activities.training.rounds;
 
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.dataset.export.YouTubeVisWriter;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.JsonLines;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.formats.export.YouTubeVisWriter;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.workflows.config.PipelineConfig;

@@ -1,25 +1,25 @@
 package io.flowcut.activities.training.rounds;
 
-import io.flowcut.activities.dataset.export.YouTubeVisWriter;
-import io.flowcut.activities.dataset.vis.VisFile;
-import io.flowcut.activities.evaluation.ytvis.ApFigures;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.evaluation.ytvis.ApMetrics;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
+import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.mask.FrameObject;
-import io.flowcut.activities.mask.FrameObjects;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.MaskSpill;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackBuilder;
-import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.formats.export.YouTubeVisWriter;
+import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
-import io.flowcut.activities.motion.CameraMotion.Homography;
-import io.flowcut.activities.prediction.PredictStep;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.WorkFolder;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.propose.model.PredictStep;
+import io.flowcut.activities.track.TrackBuilder;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.DatasetFrames;
 import io.flowcut.activities.training.input.DatasetSide;
@@ -183,14 +183,14 @@ public final class SegmentValidation {
 
     private static Validation figures(Path truth, Path found, int segments) {
         VisFile labels = VisFile.open(truth);
-        ApFigures figures = new YtvisEvaluator()
+        ApMetrics figures = new YtvisEvaluator()
                 .evaluate(labels, VisFile.openResults(found, labels))
                 .classAgnostic();
         return new Validation(0, 0, figure(figures, "AP50"), figure(figures, "AP"), segments, Optional.empty());
     }
 
     /** Without a true object a figure is -1, and with no result its mean may not be defined. */
-    private static double figure(ApFigures figures, String name) {
+    private static double figure(ApMetrics figures, String name) {
         double value = figures.summary().getOrDefault(name, 0.0);
         return Double.isFinite(value) ? Math.max(0, value) : 0;
     }

@@ -1,11 +1,11 @@
 package io.flowcut.activities.training.rounds;
 
-import io.flowcut.activities.dataset.MaskOverlay;
-import io.flowcut.activities.dataset.PictureSheet;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.matching.Track;
-import io.flowcut.activities.matching.TrackMask;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.ContactSheet;
+import io.flowcut.activities.output.MaskOverlay;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import io.flowcut.activities.training.input.LabelledVideos;
@@ -25,7 +25,7 @@ public final class ValidationSamples {
 
     private final LabelledVideos videos;
     private final double minScore;
-    private final PictureSheet sheet = new PictureSheet();
+    private final ContactSheet sheet = new ContactSheet();
     private int shown;
 
     /**

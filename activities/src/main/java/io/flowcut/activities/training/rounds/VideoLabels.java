@@ -2,12 +2,12 @@ package io.flowcut.activities.training.rounds;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
-import io.flowcut.activities.dataset.Coverage;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.MasksByFrame;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.matching.Segment.SegmentObject;
-import io.flowcut.activities.matching.Track;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Segment.SegmentObject;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.flowcut.activities.training.run;
 
-import io.flowcut.activities.step.StepStoppedException;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.StepKey;
+import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.TrainingConfig;

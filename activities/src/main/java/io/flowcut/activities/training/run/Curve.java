@@ -1,8 +1,8 @@
 package io.flowcut.activities.training.run;
 
 import com.fasterxml.jackson.databind.MappingIterator;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.training.run.Checkpoints.Checkpoint;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;

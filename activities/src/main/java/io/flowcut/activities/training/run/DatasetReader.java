@@ -1,8 +1,8 @@
 package io.flowcut.activities.training.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.dataset.LabelFiles;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.TrainingData;
 import java.io.IOException;

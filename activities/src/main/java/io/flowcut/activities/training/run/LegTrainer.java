@@ -1,9 +1,9 @@
 package io.flowcut.activities.training.run;
 
+import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.trained.ClipSource;
-import io.flowcut.activities.step.StepStoppedException;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.WorkFolder;
 import io.flowcut.activities.training.run.Checkpoints.Checkpoint;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;

@@ -1,9 +1,9 @@
 package io.flowcut.activities.training.run;
 
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Content;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Content;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;

@@ -1,9 +1,9 @@
 package io.flowcut.activities.training.run;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.flowcut.activities.dataset.SafeNames;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.output.SafeNames;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;

@@ -55,7 +55,7 @@ public final class DecodedFrame implements AutoCloseable {
      * @param size what it is scaled to, upright
      * @param file what messages call its video
      */
-    public RgbImage image(PictureConverter converter, FrameSize size, boolean toneMapped, String file) {
+    public RgbImage image(FrameConverter converter, FrameSize size, boolean toneMapped, String file) {
         try {
             return orientation.apply(converter.convert(frame, size.turned(orientation), toneMapped));
         } catch (IllegalStateException e) {

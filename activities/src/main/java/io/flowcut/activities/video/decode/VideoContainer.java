@@ -1,7 +1,7 @@
 package io.flowcut.activities.video.decode;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.Orientation;
-import io.flowcut.activities.natives.NativeLibraries;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.natives.NativeLibraries;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.video.decode.VideoContainer;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;

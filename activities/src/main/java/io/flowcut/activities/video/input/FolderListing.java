@@ -1,8 +1,8 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.OwnOutputs;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OwnOutputs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

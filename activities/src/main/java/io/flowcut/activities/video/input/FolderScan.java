@@ -1,7 +1,7 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
 import java.util.Locale;
 import java.util.Set;
 

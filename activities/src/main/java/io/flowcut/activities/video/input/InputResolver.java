@@ -1,9 +1,9 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Redaction;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Redaction;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.video.input.VideoIds.Found;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;

@@ -1,6 +1,6 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.storage.SpelledPath;
+import io.flowcut.activities.base.storage.SpelledPath;
 import java.io.Serializable;
 import java.util.Comparator;
 

@@ -1,7 +1,7 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Sha256;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.VideoSource;
 import java.nio.charset.StandardCharsets;

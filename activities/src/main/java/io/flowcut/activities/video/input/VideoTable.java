@@ -1,8 +1,8 @@
 package io.flowcut.activities.video.input;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.TextFile.Row;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.TextFile.Row;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;

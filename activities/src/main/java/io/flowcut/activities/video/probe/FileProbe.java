@@ -1,24 +1,24 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Orientation;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Scratch;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.decode.Codecs;
 import io.flowcut.activities.video.decode.DecodedFrame;
-import io.flowcut.activities.video.decode.PictureConverter;
+import io.flowcut.activities.video.decode.FrameConverter;
 import io.flowcut.activities.video.decode.ToneMap;
 import io.flowcut.activities.video.decode.VideoContainer;
 import io.flowcut.activities.video.decode.VideoDecoder;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ public final class FileProbe {
             size.check(file);
             // A conversion shows here, not hours later, when a pixel format is beyond FFmpeg's scaler.
             try (DecodedFrame first = DecodedFrame.of(decoder);
-                    PictureConverter converter = new PictureConverter()) {
+                    FrameConverter converter = new FrameConverter()) {
                 first.image(converter, size.within(WorkingFrames.REDUCED), false, file);
             }
             Optional<ToneMap> hdr = ToneMap.of(decoder.frame());
@@ -102,7 +102,7 @@ public final class FileProbe {
                     .filter(any ->
                             effort == Effort.DECODE && !selection.settings().restricts());
             // Refuses a wrong region before the file is read.
-            selection.layout(LabelledFrames.all(1), size, new Area(0, 0, size.width(), size.height()));
+            selection.layout(LabelledFrames.all(1), size, new Box(0, 0, size.width(), size.height()));
             if (effort == Effort.DECODE || decoder.isRaw() || !list(path, decoder.timestamp())) {
                 decode(decoder, survey);
             }
@@ -140,7 +140,7 @@ public final class FileProbe {
     private void decode(VideoDecoder decoder, Optional<Survey> survey) {
         FrameSize size = decoder.size();
         StepProgress decoded = progress.counting("frames decoded", Math.max(0, decoder.declaredFrames()));
-        try (SmallPictureScaler scaler = new SmallPictureScaler()) {
+        try (SmallImageScaler scaler = new SmallImageScaler()) {
             do {
                 if (warnings.isEmpty() && !decoder.size().equals(size)) {
                     warnings.add("the size changes to " + decoder.size() + " at frame " + frames

@@ -1,16 +1,16 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.ImageDecoder;
+import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.LevelRange;
 import io.flowcut.activities.image.Orientation;
-import io.flowcut.activities.image.PictureDecoder;
-import io.flowcut.activities.image.PictureReading;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
 import io.flowcut.activities.video.FolderFrames;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
@@ -31,7 +31,7 @@ final class FolderProbe {
 
     private final Storage storage;
     private final boolean decodes;
-    private final PictureDecoder decoder = new PictureDecoder();
+    private final ImageDecoder decoder = new ImageDecoder();
     private final LevelRange levels = new LevelRange();
 
     /** Empty where the frames have to be looked at later, when it is known how they are read and which of them are wanted. */
@@ -91,7 +91,7 @@ final class FolderProbe {
                     "the frames were taken with the camera turned in different ways; they are labelled as they are stored");
         }
         FrameSize size = size(upright ? shown : stored);
-        PictureReading reading = levels.reading(upright);
+        ImageReading reading = levels.reading(upright);
         VideoIndex.Folder index = VideoIndex.Folder.of(frames, reading);
         if (!damaged.isEmpty()) {
             warnings.add(ofDamaged());
@@ -109,7 +109,7 @@ final class FolderProbe {
     private void add(Location place) {
         String file = place.toString();
         byte[] content;
-        PictureDecoder.Seen seen;
+        ImageDecoder.Seen seen;
         try {
             content = FolderFrames.read(storage, place);
             seen = decoder.look(file, content, levels);
@@ -119,8 +119,8 @@ final class FolderProbe {
                 survey = Optional.empty();
             }
             if (decodes && !levels.isNarrow()) {
-                RgbImage image = decoder.decode(file, content, PictureReading.AS_STORED, WorkingFrames.LARGEST);
-                survey.ifPresent(one -> one.add(SmallPicture.of(image), Orientation.AS_STORED));
+                RgbImage image = decoder.decode(file, content, ImageReading.AS_STORED, WorkingFrames.LARGEST);
+                survey.ifPresent(one -> one.add(SmallImage.of(image), Orientation.AS_STORED));
             }
         } catch (FlowCutException e) {
             if (e.type() != ErrorType.BAD_INPUT) {

@@ -36,7 +36,7 @@ final class IdleFinder {
     private int frames;
 
     /** Takes the next frame. */
-    void add(SmallPicture picture) {
+    void add(SmallImage picture) {
         int[] blocks = blocks(picture);
         if (frames == 0 || differs(blocks)) {
             endPause(MARGIN);
@@ -59,7 +59,7 @@ final class IdleFinder {
     }
 
     /** The sum of the levels of each block. */
-    private static int[] blocks(SmallPicture picture) {
+    private static int[] blocks(SmallImage picture) {
         int width = picture.width();
         int columns = width / BLOCK;
         int[] sums = new int[columns * (picture.height() / BLOCK)];

@@ -1,9 +1,9 @@
 package io.flowcut.activities.video.probe;
 
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;

@@ -25,12 +25,12 @@ final class RepeatFinder {
 
     private final BitSet distinct = new BitSet();
     /** The last distinct frame, and the last of all. */
-    private @Nullable SmallPicture last;
+    private @Nullable SmallImage last;
 
-    private @Nullable SmallPicture previous;
+    private @Nullable SmallImage previous;
     private int frames;
     /** What the last distinct frame changed, by which repeats are measured; before there is one, the most that noise does. */
-    private PictureChange step = new PictureChange(CONTRAST * MOST_NOISE, 0);
+    private ImageChange step = new ImageChange(CONTRAST * MOST_NOISE, 0);
 
     /** Frames since the last distinct one, the sum of their changes from it, and of their differences from one to the next. */
     private int repeats;
@@ -39,12 +39,12 @@ final class RepeatFinder {
     private double noise;
 
     /** Takes the next frame. */
-    void add(SmallPicture picture) {
+    void add(SmallImage picture) {
         if (last == null || previous == null) {
             begin(picture, step);
             return;
         }
-        PictureChange change = PictureChange.between(last, picture);
+        ImageChange change = ImageChange.between(last, picture);
         if (repeats > 0 && change.moved() > CONTRAST * Math.max(STILL, moved / repeats)) {
             endRepeats(change);
             begin(picture, change);
@@ -52,7 +52,7 @@ final class RepeatFinder {
             frames++;
             repeats++;
             moved += change.moved();
-            noise += PictureChange.between(previous, picture).mean();
+            noise += ImageChange.between(previous, picture).mean();
             previous = picture;
         } else {
             // The frames before changed little by little.
@@ -61,7 +61,7 @@ final class RepeatFinder {
         }
     }
 
-    private void begin(SmallPicture picture, PictureChange change) {
+    private void begin(SmallImage picture, ImageChange change) {
         distinct.set(frames++);
         last = picture;
         previous = picture;
@@ -72,7 +72,7 @@ final class RepeatFinder {
     }
 
     /** Where a camera's own noise goes on in a still picture, as it does beside what moves, frames are no repeats. */
-    private void endRepeats(PictureChange beside) {
+    private void endRepeats(ImageChange beside) {
         if (repeats >= SETTLED && noise > repeats * Math.max(GRAIN, beside.mean() / CONTRAST)) {
             distinct.set(frames - repeats, frames);
         }

@@ -1,18 +1,17 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.StoredJson;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Area;
 import io.flowcut.workflows.video.Bisection;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.Arrays;
@@ -83,18 +82,18 @@ final class Selection {
      *
      * @param image the part of the frame that is no bar
      */
-    View.Layout layout(LabelledFrames labelled, FrameSize size, Area image) {
-        Area region = image;
+    View.Layout layout(LabelledFrames labelled, FrameSize size, Box image) {
+        Box region = image;
         Rle ignored = null;
         if (!(settings.region() + settings.ignore()).isEmpty()) {
-            BinaryMask wanted = pixels(size).cut(new Box(image.x(), image.y(), image.width(), image.height()));
+            BinaryMask wanted = pixels(size).cut(new Box(image.left(), image.top(), image.width(), image.height()));
             Box box = wanted.box()
                     .filter(some -> Math.min(some.width(), some.height()) >= FrameSize.SMALLEST)
                     .orElseThrow(() -> FlowCutException.badInput(
                             file,
                             "nothing is left to label of its " + size + " pixels; a region needs " + FrameSize.SMALLEST
                                     + " each way that are not ignored"));
-            region = new Area(image.x() + box.left(), image.y() + box.top(), box.width(), box.height());
+            region = new Box(image.left() + box.left(), image.top() + box.top(), box.width(), box.height());
             ignored = Rle.encode(wanted.cut(box)).inverted();
         }
         return new View.Layout(
@@ -121,12 +120,12 @@ final class Selection {
         if (FootageConfig.isRectangle(shape)) {
             double x = FootageConfig.side(shape, 0, size.width());
             double y = FootageConfig.side(shape, 1, size.height());
-            Area area = Area.between(
+            Box area = Box.between(
                     (int) Math.round(x),
                     (int) Math.round(y),
                     (int) Math.round(x + FootageConfig.side(shape, 2, size.width())),
                     (int) Math.round(y + FootageConfig.side(shape, 3, size.height())));
-            if (area.within(new Area(0, 0, size.width(), size.height())).pixels() == 0) {
+            if (area.within(new Box(0, 0, size.width(), size.height())).area() == 0) {
                 throw FlowCutException.badInput(
                         file, "the rectangle " + shape + " has none of its " + size + " pixels");
             }

@@ -8,7 +8,7 @@ import io.flowcut.activities.video.survey.Grey;
 import io.flowcut.activities.video.survey.Overlays;
 import io.flowcut.activities.video.survey.Pace;
 import io.flowcut.workflows.config.FootageConfig;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage.Overlay;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.BitSet;
@@ -29,7 +29,7 @@ final class Survey {
     private int frames;
 
     /** Takes the next frame, which is stored in this orientation. */
-    void add(SmallPicture picture, Orientation orientation) {
+    void add(SmallImage picture, Orientation orientation) {
         repeats.add(picture);
         pauses.add(picture);
         Grey grey = picture.grey(orientation);
@@ -45,12 +45,12 @@ final class Survey {
     }
 
     /** The image between bars, where there are any. {@code region} is where the frames were cropped from. */
-    Optional<Area> withoutBars(Area region) {
+    Optional<Box> withoutBars(Box region) {
         return Objects.requireNonNull(bars)
                 .finish()
                 .map(image -> image.scaled(
                                 (double) region.width() / small.width(), (double) region.height() / small.height())
-                        .moved(region.x(), region.y()))
+                        .moved(region.left(), region.top()))
                 .filter(image -> Math.min(image.width(), image.height()) >= FrameSize.SMALLEST);
     }
 

@@ -1,19 +1,19 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.ArtifactStore;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.decode.ToneMap;
 import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
@@ -143,7 +143,7 @@ public final class VideoProber {
             selection.layout(
                     selection.frames(listed.index().frames(), listed.index().seconds()),
                     size,
-                    new Area(0, 0, size.width(), size.height()));
+                    new Box(0, 0, size.width(), size.height()));
             try {
                 return finish.apply(listed);
             } catch (FlowCutException e) {

@@ -1,11 +1,11 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.Orientation;
-import io.flowcut.activities.step.StepProgress;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StoredJson;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
@@ -14,7 +14,7 @@ import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.decode.ToneMap;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
@@ -55,9 +55,9 @@ final class ViewFinder {
     Found process() {
         FootageConfig settings = selection.settings();
         LabelledFrames labelled = selection.frames(video.frames(), whole.index().seconds());
-        View.Layout layout = selection.layout(labelled, whole.size(), new Area(0, 0, video.width(), video.height()));
+        View.Layout layout = selection.layout(labelled, whole.size(), new Box(0, 0, video.width(), video.height()));
         Survey survey = whole.survey().isPresent() ? whole.survey().get() : survey(layout);
-        Optional<Area> image = settings.cropBars() ? survey.withoutBars(layout.region()) : Optional.empty();
+        Optional<Box> image = settings.cropBars() ? survey.withoutBars(layout.region()) : Optional.empty();
         if (image.isPresent()) {
             // Speeds and sizes count in shares of the image, so the rest is detected as if there had never been bars.
             layout = selection.layout(labelled, whole.size(), image.get());
@@ -74,7 +74,7 @@ final class ViewFinder {
         try (FrameSource frames =
                 new ViewFrames(side -> VideoIndex.open(video, storage, side), view, WorkingFrames.REDUCED)) {
             for (int frame = 0; frame < view.frames(); frame++) {
-                survey.add(SmallPicture.of(frames.read(frame)), Orientation.AS_STORED);
+                survey.add(SmallImage.of(frames.read(frame)), Orientation.AS_STORED);
                 surveyed.finished(frame + 1);
             }
         }

@@ -1,6 +1,6 @@
 package io.flowcut.activities.video.survey;
 
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -76,27 +76,27 @@ public final class Bars {
     }
 
     /** The image between the bars; empty where there are none. */
-    public Optional<Area> finish() {
-        Area all = new Area(0, 0, width, height);
+    public Optional<Box> finish() {
+        Box all = new Box(0, 0, width, height);
         // With bars on all sides, the edge of one pair may be long enough only when the other pair is gone.
-        Area image = crop(crop(crop(all, true), false), true);
+        Box image = crop(crop(crop(all, true), false), true);
         if (image.equals(all)) {
             int top = blurred(rowDetail);
             int left = top > 0 ? 0 : blurred(columnDetail);
-            image = Area.between(left, top, width - left, height - top);
+            image = Box.between(left, top, width - left, height - top);
         }
         return Optional.of(image).filter(found -> !found.equals(all));
     }
 
     /** An area without the bars above and below it, or to its left and right. */
-    private Area crop(Area area, boolean rows) {
+    private Box crop(Box area, boolean rows) {
         int lines = rows ? area.height() : area.width();
         int length = rows ? area.width() : area.height();
         double[] blank = new double[lines];
         double[] lit = new double[lines];
         for (int y = 0; y < area.height(); y++) {
             for (int x = 0; x < area.width(); x++) {
-                int count = differs[(area.y() + y) * width + area.x() + x];
+                int count = differs[(area.top() + y) * width + area.left() + x];
                 blank[rows ? y : x] += count == 0 ? 1.0 / length : 0;
                 lit[rows ? y : x] += 4L * count >= frames ? 1.0 / length : 0;
             }
@@ -115,8 +115,8 @@ public final class Bars {
             return area;
         }
         return rows
-                ? new Area(area.x(), area.y() + first, length, lines - first - last)
-                : new Area(area.x() + first, area.y(), lines - first - last, length);
+                ? new Box(area.left(), area.top() + first, length, lines - first - last)
+                : new Box(area.left() + first, area.top(), lines - first - last, length);
     }
 
     /** The lines of the bar that these lines begin with. The innermost edge counts: those before it belong to a caption. */

@@ -1,6 +1,6 @@
 package io.flowcut.activities.video.survey;
 
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -61,7 +61,7 @@ final class FixedParts {
     private final boolean[] constant;
 
     /** @param sure whether one window is evidence enough */
-    record Part(Area area, boolean sure) {}
+    record Part(Box area, boolean sure) {}
 
     FixedParts(List<Grey> frames) {
         this.frames = frames;
@@ -104,14 +104,14 @@ final class FixedParts {
         List<Part> parts = lettering();
         List<Part> lettering = List.copyOf(parts);
         // Compression roughens the rim of one panel, and another is hardly darker than the scene beside it.
-        for (Area panel : Stream.concat(panels(2 * NOISE).stream(), panels(NOISE / 2).stream())
+        for (Box panel : Stream.concat(panels(2 * NOISE).stream(), panels(NOISE / 2).stream())
                 .toList()) {
             parts.add(new Part(
                     panel,
                     lettering.stream()
                             .anyMatch(text -> text.sure()
-                                    && 2 * text.area().within(panel).pixels()
-                                            > text.area().pixels())));
+                                    && 2 * text.area().within(panel).area()
+                                            > text.area().area())));
         }
         return parts;
     }
@@ -120,37 +120,37 @@ final class FixedParts {
         byte[] joined = new byte[width * height];
         for (int i = 0; i < joined.length; i++) {
             if (across[i] || down[i]) {
-                Area near = new Area(
+                Box near = new Box(
                                 i % width - JOINED_ACROSS,
                                 i / width - JOINED_DOWN,
                                 2 * JOINED_ACROSS + 1,
                                 2 * JOINED_DOWN + 1)
-                        .within(new Area(0, 0, width, height));
-                for (int y = near.y(); y < near.bottom(); y++) {
-                    Arrays.fill(joined, y * width + near.x(), y * width + near.right(), (byte) 1);
+                        .within(new Box(0, 0, width, height));
+                for (int y = near.top(); y < near.bottom(); y++) {
+                    Arrays.fill(joined, y * width + near.left(), y * width + near.right(), (byte) 1);
                 }
             }
         }
         List<Part> parts = new ArrayList<>();
-        for (Area area : components(joined, new int[joined.length])) {
+        for (Box area : components(joined, new int[joined.length])) {
             int edges = count(area, i -> across[i] || down[i]);
             int rarer = Math.min(count(area, i -> across[i]), count(area, i -> down[i]));
             if (area.height() <= height / 3
                     && rarer >= Math.max(FEWEST_EDGES, LEAST_DIRECTION * edges)
-                    && edges > SPARSE * area.pixels()) {
-                parts.add(new Part(withLastDigits(area), edges > DENSE * area.pixels()));
+                    && edges > SPARSE * area.area()) {
+                parts.add(new Part(withLastDigits(area), edges > DENSE * area.area()));
             }
         }
         return parts;
     }
 
     /** The last digits of a clock change, but there are digits in every frame. */
-    private Area withLastDigits(Area line) {
+    private Box withLastDigits(Box line) {
         double lettering = leastContrast(line);
-        Area longer = line;
+        Box longer = line;
         while (longer.right() < width && longer.width() < line.width() + 2 * line.height()) {
-            Area next = Area.between(
-                    longer.right(), line.y(), Math.min(width, longer.right() + line.height() / 2 + 1), line.bottom());
+            Box next = Box.between(
+                    longer.right(), line.top(), Math.min(width, longer.right() + line.height() / 2 + 1), line.bottom());
             if (leastContrast(next) < lettering / 2) {
                 break;
             }
@@ -160,7 +160,7 @@ final class FixedParts {
     }
 
     /** The share of strong edges in the frame that has the fewest. */
-    private double leastContrast(Area area) {
+    private double leastContrast(Box area) {
         return frames.stream()
                         .mapToInt(frame -> count(
                                 area,
@@ -168,11 +168,11 @@ final class FixedParts {
                                         > 2 * EDGE))
                         .min()
                         .orElseThrow()
-                / (double) area.pixels();
+                / (double) area.area();
     }
 
     /** @param roughness the steepest gradient within a panel */
-    private List<Area> panels(int roughness) {
+    private List<Box> panels(int roughness) {
         Grey first = frames.get(0);
         byte[] plain = new byte[width * height];
         for (int i = width; i < plain.length - width; i++) {
@@ -182,16 +182,16 @@ final class FixedParts {
                             : 0);
         }
         int[] labels = new int[plain.length];
-        List<Area> found = components(plain, labels);
-        List<Area> panels = new ArrayList<>();
+        List<Box> found = components(plain, labels);
+        List<Box> panels = new ArrayList<>();
         for (int k = 0; k < found.size(); k++) {
-            Area area = found.get(k);
+            Box area = found.get(k);
             int label = k + 1;
             if (Math.min(area.width(), area.height()) >= SMALLEST_PANEL && area.height() <= height / 3) {
-                Area outer = grown(area, -1);
-                Area inner = grown(area, -2);
+                Box outer = grown(area, -1);
+                Box inner = grown(area, -2);
                 int rim = count(outer, i -> labels[i] == label) - count(inner, i -> labels[i] == label);
-                if (rim >= STRAIGHT * (outer.pixels() - inner.pixels())) {
+                if (rim >= STRAIGHT * (outer.area() - inner.area())) {
                     panels.add(grown(area, 3));
                 }
             }
@@ -199,15 +199,15 @@ final class FixedParts {
         return panels;
     }
 
-    private Area grown(Area area, int by) {
-        return Area.between(area.x() - by, area.y() - by, area.right() + by, area.bottom() + by)
-                .within(new Area(0, 0, width, height));
+    private Box grown(Box area, int by) {
+        return Box.between(area.left() - by, area.top() - by, area.right() + by, area.bottom() + by)
+                .within(new Box(0, 0, width, height));
     }
 
-    private int count(Area area, IntPredicate counted) {
+    private int count(Box area, IntPredicate counted) {
         int count = 0;
-        for (int y = area.y(); y < area.bottom(); y++) {
-            for (int i = y * width + area.x(); i < y * width + area.right(); i++) {
+        for (int y = area.top(); y < area.bottom(); y++) {
+            for (int i = y * width + area.left(); i < y * width + area.right(); i++) {
                 count += counted.test(i) ? 1 : 0;
             }
         }
@@ -215,7 +215,7 @@ final class FixedParts {
     }
 
     /** The boxes of the connected regions of a mask; {@code labels} gets their numbers, from 1. */
-    private List<Area> components(byte[] mask, int[] labels) {
+    private List<Box> components(byte[] mask, int[] labels) {
         try (Mat inside = new Grey(width, height, mask).mat();
                 Mat numbered = new Mat();
                 Mat statistics = new Mat();
@@ -225,9 +225,9 @@ final class FixedParts {
             int[] boxes = new int[count * statistics.cols()];
             new IntPointer(statistics.data()).get(boxes);
             new IntPointer(numbered.data()).get(labels);
-            List<Area> areas = new ArrayList<>();
+            List<Box> areas = new ArrayList<>();
             for (int at = statistics.cols(); at < boxes.length; at += statistics.cols()) {
-                areas.add(new Area(boxes[at], boxes[at + 1], boxes[at + 2], boxes[at + 3]));
+                areas.add(new Box(boxes[at], boxes[at + 1], boxes[at + 2], boxes[at + 3]));
             }
             return areas;
         }
@@ -270,13 +270,13 @@ final class FixedParts {
         int[] moving = new int[BLOCKS * BLOCKS];
         for (int y = 0; y < rows; y++) {
             for (int x = 0; x < columns; x++) {
-                Area pixel = grown(new Area(x * width / columns, y * height / rows, 1, 1), width / 32);
+                Box pixel = grown(new Box(x * width / columns, y * height / rows, 1, 1), width / 32);
                 if (Math.abs(first.at(x + 1, y) - first.at(x - 1, y))
                                         + Math.abs(first.at(x, y + 1) - first.at(x, y - 1))
                                 > NOISE
                         && parts.stream()
                                 .noneMatch(part ->
-                                        part.sure() && part.area().within(pixel).pixels() > 0)) {
+                                        part.sure() && part.area().within(pixel).area() > 0)) {
                     int i = 2 * (y * columns + x);
                     textured++;
                     moving[y * BLOCKS / rows * BLOCKS + x * BLOCKS / columns] +=

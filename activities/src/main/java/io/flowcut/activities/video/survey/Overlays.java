@@ -1,7 +1,7 @@
 package io.flowcut.activities.video.survey;
 
 import io.flowcut.activities.video.survey.FixedParts.Part;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage.Overlay;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,10 +39,10 @@ public final class Overlays {
     private static final class Candidate {
         private final int firstWindow;
         private int lastWindow = -1;
-        private Area area;
+        private Box area;
         private int evidence;
 
-        Candidate(Area area, int window) {
+        Candidate(Box area, int window) {
             this.area = area;
             firstWindow = window;
         }
@@ -69,8 +69,8 @@ public final class Overlays {
         boolean moves = !parts.isEmpty() && fixed.sceneMoves(parts);
         for (Part part : parts) {
             Candidate same = open.stream()
-                    .filter(one -> one.area.within(part.area()).pixels()
-                            > SAME_IOU * one.area.with(part.area()).pixels())
+                    .filter(one -> one.area.within(part.area()).area()
+                            > SAME_IOU * one.area.with(part.area()).area())
                     .findFirst()
                     .orElse(null);
             if (same == null) {
@@ -97,7 +97,7 @@ public final class Overlays {
      * @param frames the number after that of the last frame
      * @param area where the frames lie, whose size may be a reduced one
      */
-    public List<Overlay> finish(int frames, Area area) {
+    public List<Overlay> finish(int frames, Box area) {
         if (window.size() >= SHORTEST) {
             endWindow();
         } else if (!window.isEmpty() && starts.size() > 1) {
@@ -107,7 +107,7 @@ public final class Overlays {
                 .map(one -> new Overlay(
                         one.area
                                 .scaled((double) area.width() / width, (double) area.height() / height)
-                                .moved(area.x(), area.y()),
+                                .moved(area.left(), area.top()),
                         starts.get(Math.max(0, one.firstWindow - 1)),
                         one.lastWindow + 2 < starts.size() ? starts.get(one.lastWindow + 2) : frames))
                 .toList();

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.dataset.PalettePng;
-import io.flowcut.activities.dataset.benchmark.DavisFolders;
-import io.flowcut.activities.dataset.benchmark.FrameFiles;
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.formats.benchmark.DavisFolders;
+import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.Golden;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.flowcut.activities.evaluation.davis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.mask.LabelMap;
+import io.flowcut.activities.objects.LabelMap;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

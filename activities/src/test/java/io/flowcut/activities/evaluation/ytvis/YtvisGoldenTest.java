@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.dataset.vis.VisFile;
+import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.testing.Golden;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class YtvisGoldenTest {
                         assertSummary("category " + id, figures.summary(), perCategory.get(String.valueOf(id))));
     }
 
-    private static void assertFigures(String what, ApFigures figures, JsonNode expected) {
+    private static void assertFigures(String what, ApMetrics figures, JsonNode expected) {
         assertSummary(what, figures.summary(), expected.get("summary"));
         assertList(what, figures.precisionByThreshold(), expected.get("precisionMeanByIouThreshold"));
         assertList(what, figures.recallByThreshold(), expected.get("recallMeanByIouThreshold"));

@@ -1,7 +1,7 @@
 package io.flowcut.activities.models.detector;
 
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.FrameObject;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
@@ -13,7 +13,7 @@ import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.install.HubModels;
 import io.flowcut.activities.models.store.install.ModelAdder;
 import io.flowcut.activities.models.store.install.ModelTrial;
-import io.flowcut.activities.storage.DiskFiles;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import java.util.List;

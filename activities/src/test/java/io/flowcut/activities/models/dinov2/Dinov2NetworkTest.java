@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.offset;
 
 import ai.djl.Device;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.Tensor;
@@ -12,7 +13,6 @@ import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Network;
-import io.flowcut.activities.storage.Json;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package io.flowcut.activities.models.flownet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.ImagePair;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.layers.Tensor;
@@ -11,8 +13,6 @@ import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.motion.FlowField;
-import io.flowcut.activities.motion.PicturePair;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.TinyModels;
@@ -71,8 +71,8 @@ class NetworkFlowTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "raft-onnx"})
     void estimatesWhatTheNetworkSays(String model) {
-        List<PicturePair> pairs = List.of(
-                new PicturePair(picture(96, 64), picture(96, 64)), new PicturePair(picture(96, 64), picture(96, 64)));
+        List<ImagePair> pairs = List.of(
+                new ImagePair(picture(96, 64), picture(96, 64)), new ImagePair(picture(96, 64), picture(96, 64)));
         try (ModelRuntime runtime = runtime();
                 NetworkFlow flow = flow(runtime, model, 854)) {
             List<FlowField> fields = flow.estimateAll(pairs);

@@ -2,7 +2,7 @@ package io.flowcut.activities.models.hub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.flowcut.activities.models.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.step.StepStoppedException;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Npy;
 import io.flowcut.activities.testing.Runtimes;

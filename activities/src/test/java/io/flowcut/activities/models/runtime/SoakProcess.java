@@ -1,14 +1,14 @@
 package io.flowcut.activities.models.runtime;
 
-import io.flowcut.activities.features.FrameContext;
-import io.flowcut.activities.features.NetworkFeatures;
+import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.flownet.NetworkFlow;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.motion.FlowField;
+import io.flowcut.activities.propose.cuts.features.FrameContext;
+import io.flowcut.activities.propose.cuts.features.NetworkFeatures;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import java.io.IOException;

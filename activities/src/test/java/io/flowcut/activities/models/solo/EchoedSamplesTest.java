@@ -2,10 +2,10 @@ package io.flowcut.activities.models.solo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.activities.models.trained.ClipSource;
-import io.flowcut.activities.storage.Scratch;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StorageListener;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.Configs;

@@ -2,10 +2,10 @@ package io.flowcut.activities.models.solo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.FrameObject;
-import io.flowcut.activities.natives.NativeLibraries;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;

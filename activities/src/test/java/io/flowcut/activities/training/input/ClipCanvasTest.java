@@ -2,8 +2,8 @@ package io.flowcut.activities.training.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

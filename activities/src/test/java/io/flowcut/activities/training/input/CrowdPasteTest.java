@@ -2,11 +2,11 @@ package io.flowcut.activities.training.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
 import io.flowcut.activities.models.trained.ClipSource;
-import io.flowcut.activities.random.SeededRandom;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;

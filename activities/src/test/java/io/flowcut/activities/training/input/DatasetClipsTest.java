@@ -3,14 +3,14 @@ package io.flowcut.activities.training.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.mask.Rle;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;

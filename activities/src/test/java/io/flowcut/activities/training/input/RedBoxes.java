@@ -1,11 +1,11 @@
 package io.flowcut.activities.training.input;
 
-import io.flowcut.activities.dataset.export.YouTubeVisWriter;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.matching.Segment;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.ClassNames;

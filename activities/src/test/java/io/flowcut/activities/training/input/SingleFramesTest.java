@@ -3,8 +3,8 @@ package io.flowcut.activities.training.input;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.flowcut.activities.training.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.step.StepStoppedException;
-import io.flowcut.activities.storage.FileArtifactStore;
+import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.testing.FakeTraining;
 import io.flowcut.activities.training.run.LegTrainer.LegLength;
 import io.flowcut.workflows.ArtifactRef;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.mask2former.ClipPrediction;
@@ -11,7 +12,6 @@ import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
-import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;
 import io.flowcut.workflows.config.TrainingConfig;

@@ -3,9 +3,9 @@ package io.flowcut.activities.video.decode;
 import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.natives.NativeLibraries;
-import io.flowcut.activities.storage.Storage;
-import io.flowcut.activities.storage.StorageOptions;
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.WorkingFrames;

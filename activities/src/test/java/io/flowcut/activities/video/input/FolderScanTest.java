@@ -2,8 +2,8 @@ package io.flowcut.activities.video.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.dataset.OutputFolder;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.TestVideo;

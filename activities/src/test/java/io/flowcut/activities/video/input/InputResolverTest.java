@@ -3,7 +3,7 @@ package io.flowcut.activities.video.input;
 import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoSource;

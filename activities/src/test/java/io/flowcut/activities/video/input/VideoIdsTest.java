@@ -2,9 +2,9 @@ package io.flowcut.activities.video.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.storage.DiskFiles;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Location;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.video.input.VideoIds.Found;
 import io.flowcut.workflows.video.VideoSource;
 import java.nio.file.Path;

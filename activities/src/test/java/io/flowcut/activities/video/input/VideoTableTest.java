@@ -3,8 +3,8 @@ package io.flowcut.activities.video.input;
 import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoSource;

@@ -3,15 +3,14 @@ package io.flowcut.activities.video.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.mask.BinaryMask;
-import io.flowcut.activities.mask.Box;
-import io.flowcut.activities.mask.FrameObject;
-import io.flowcut.activities.mask.FrameObjects;
-import io.flowcut.activities.mask.Rle;
-import io.flowcut.activities.storage.Sha256;
-import io.flowcut.activities.storage.Storage;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
@@ -22,7 +21,7 @@ import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Area;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.VideoInfo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FootageTest {
     private static final int WIDTH = 320;
     private static final int HEIGHT = 176;
-    private static final Area CAPTION = new Area(100, 150, 120, 12);
+    private static final Box CAPTION = new Box(100, 150, 120, 12);
 
     @TempDir
     Path folder;
@@ -54,7 +53,7 @@ class FootageTest {
     /** Texture without a period, which a camera pans over. */
     private static RgbImage scene(int width, int height, double pan) {
         return painted(
-                new RgbImage(width, height, new byte[3 * width * height]), new Area(0, 0, width, height), (x, y) -> {
+                new RgbImage(width, height, new byte[3 * width * height]), new Box(0, 0, width, height), (x, y) -> {
                     double u = x + pan;
                     return (int) (128
                             + 35
@@ -64,24 +63,24 @@ class FootageTest {
                 });
     }
 
-    private static RgbImage painted(RgbImage image, Area area, IntBinaryOperator level) {
+    private static RgbImage painted(RgbImage image, Box area, IntBinaryOperator level) {
         byte[] pixels = image.pixels().clone();
-        for (int y = area.y(); y < area.bottom(); y++) {
-            for (int x = area.x(); x < area.right(); x++) {
+        for (int y = area.top(); y < area.bottom(); y++) {
+            for (int x = area.left(); x < area.right(); x++) {
                 int at = 3 * (y * image.width() + x);
-                Arrays.fill(pixels, at, at + 3, (byte) level.applyAsInt(x - area.x(), y - area.y()));
+                Arrays.fill(pixels, at, at + 3, (byte) level.applyAsInt(x - area.left(), y - area.top()));
             }
         }
         return new RgbImage(image.width(), image.height(), pixels);
     }
 
-    private static RgbImage captioned(RgbImage image, Area line) {
+    private static RgbImage captioned(RgbImage image, Box line) {
         return painted(image, line, (x, y) -> (x / 3 + y / 4) % 2 * 255);
     }
 
-    private static RgbImage framed(int frame, Area area, int bar) {
+    private static RgbImage framed(int frame, Box area, int bar) {
         RgbImage image = scene(area.width(), area.height(), 4 * frame);
-        RgbImage bars = painted(scene(WIDTH, HEIGHT, 0), new Area(0, 0, WIDTH, HEIGHT), (x, y) -> bar);
+        RgbImage bars = painted(scene(WIDTH, HEIGHT, 0), new Box(0, 0, WIDTH, HEIGHT), (x, y) -> bar);
         return painted(bars, area, (x, y) -> image.pixels()[3 * (y * area.width() + x)]);
     }
 
@@ -117,7 +116,7 @@ class FootageTest {
         "0, 32, 320, 112, 255"
     })
     void barsAreCropped(int x, int y, int width, int height, int level) throws Exception {
-        Area image = new Area(x, y, width, height);
+        Box image = new Box(x, y, width, height);
         Path video = video(8, frame -> framed(frame, image, level));
 
         VideoInfo info = probe(video, "");
@@ -126,12 +125,12 @@ class FootageTest {
         assertThat(info.footage().region()).isEqualTo(image);
         assertThat(TestVideo.difference(frame(info.view(), 3), scene(width, height, 12)))
                 .isLessThan(4);
-        assertThat(probe(video, "'cropBars': false").footage().region()).isEqualTo(new Area(0, 0, WIDTH, HEIGHT));
+        assertThat(probe(video, "'cropBars': false").footage().region()).isEqualTo(new Box(0, 0, WIDTH, HEIGHT));
     }
 
     @Test
     void aCaptionInABarIsCroppedWithIt() throws Exception {
-        Area image = new Area(0, 48, WIDTH, 80);
+        Box image = new Box(0, 48, WIDTH, 80);
         assertThat(probe(video(8, frame -> captioned(framed(frame, image, 0), CAPTION)), "")
                         .footage()
                         .region())
@@ -143,9 +142,7 @@ class FootageTest {
         Path video = video(
                 8,
                 frame -> painted(
-                        framed(0, new Area(0, 80, WIDTH, 96), 0),
-                        new Area(20 + 12 * frame, 20, 16, 16),
-                        (x, y) -> 200));
+                        framed(0, new Box(0, 80, WIDTH, 96), 0), new Box(20 + 12 * frame, 20, 16, 16), (x, y) -> 200));
         assertThat(probe(video, "").detected()).isEmpty();
     }
 
@@ -161,11 +158,11 @@ class FootageTest {
 
         assertThat(info.footage().overlays()).singleElement().satisfies(overlay -> {
             assertThat(overlay.area().within(CAPTION)).isEqualTo(CAPTION);
-            assertThat(overlay.area().pixels()).isLessThan(2 * CAPTION.pixels());
+            assertThat(overlay.area().area()).isLessThan(2 * CAPTION.area());
             assertThat(overlay.first()).isZero();
             assertThat(overlay.end()).isBetween(30, 48);
         });
-        byte[] hidden = new Box(CAPTION.x(), CAPTION.y(), CAPTION.width(), CAPTION.height())
+        byte[] hidden = new Box(CAPTION.left(), CAPTION.top(), CAPTION.width(), CAPTION.height())
                 .cut(frame(info.view(), 5).pixels(), WIDTH, 3);
         assertThat(IntStream.range(0, hidden.length).map(i -> hidden[i] & 0xff))
                 .allMatch(level -> level > 60 && level < 200);
@@ -176,7 +173,7 @@ class FootageTest {
     @Test
     void aSignBeforeAFixedCameraIsNoOverlay() throws Exception {
         RgbImage street = captioned(scene(WIDTH, HEIGHT, 0), CAPTION);
-        Path video = video(24, frame -> painted(street, new Area(8 * frame, 40, 60, 60), (x, y) -> 3 * x));
+        Path video = video(24, frame -> painted(street, new Box(8 * frame, 40, 60, 60), (x, y) -> 3 * x));
         assertThat(probe(video, "").detected()).isEmpty();
     }
 
@@ -290,7 +287,7 @@ class FootageTest {
         Pictures.write(
                 painted(
                         new RgbImage(WIDTH, HEIGHT, new byte[3 * WIDTH * HEIGHT]),
-                        new Area(100, 40, 10, 10),
+                        new Box(100, 40, 10, 10),
                         (x, y) -> 1),
                 folder.resolve("tree.png"));
 
@@ -298,7 +295,7 @@ class FootageTest {
                 video(4, frame -> scene(WIDTH, HEIGHT, 4 * frame)),
                 "'region': '25%,20,50%,100', 'ignore': 'tree.png; 0,100,100%,76'");
 
-        assertThat(info.footage().region()).isEqualTo(new Area(80, 20, 160, 80));
+        assertThat(info.footage().region()).isEqualTo(new Box(80, 20, 160, 80));
         Rle all = Rle.ofCounts(160, 80, new int[] {0, 160 * 80});
         BinaryMask expected = BinaryMask.where(
                 WIDTH, HEIGHT, new Box(80, 20, 160, 80), i -> i % WIDTH / 10 != 10 || i / WIDTH / 10 != 4);

@@ -2,7 +2,7 @@ package io.flowcut.activities.video.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.storage.Json;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
 import java.util.Random;

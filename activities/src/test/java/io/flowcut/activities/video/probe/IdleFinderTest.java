@@ -64,7 +64,7 @@ class IdleFinderTest {
         assertThat(idle.nextSetBit(80)).isEqualTo(122);
     }
 
-    private static BitSet idle(int frames, IntFunction<SmallPicture> video) {
+    private static BitSet idle(int frames, IntFunction<SmallImage> video) {
         IdleFinder finder = new IdleFinder();
         for (int frame = 0; frame < frames; frame++) {
             finder.add(video.apply(frame));
@@ -79,7 +79,7 @@ class IdleFinderTest {
     }
 
     /** A wall with waves that is shifted by {@code pan}, and a square at {@code left} that is lighter by {@code contrast}. */
-    private SmallPicture picture(double pan, double left, int side, int contrast, double noise) {
+    private SmallImage picture(double pan, double left, int side, int contrast, double noise) {
         byte[] levels = new byte[WIDTH * HEIGHT];
         for (int i = 0; i < levels.length; i++) {
             int x = i % WIDTH;
@@ -89,6 +89,6 @@ class IdleFinderTest {
             levels[i] = (byte)
                     Math.round(100 + 40 * Math.sin((x + pan) / 4) + covered * contrast + noise * random.nextGaussian());
         }
-        return new SmallPicture(WIDTH, HEIGHT, levels);
+        return new SmallImage(WIDTH, HEIGHT, levels);
     }
 }

@@ -1,6 +1,10 @@
 package io.flowcut.activities.models.store.install;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.detector.DetectorDescription;
@@ -11,10 +15,6 @@ import io.flowcut.activities.models.store.ModelCard.GoldenPair;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
-import io.flowcut.activities.storage.FileSystem;
-import io.flowcut.activities.storage.Json;
-import io.flowcut.activities.storage.Location;
-import io.flowcut.activities.storage.Sha256;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;

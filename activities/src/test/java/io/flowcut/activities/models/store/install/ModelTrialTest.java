@@ -2,10 +2,10 @@ package io.flowcut.activities.models.store.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
-import io.flowcut.activities.storage.Sha256;
 import io.flowcut.activities.testing.ExportedModels;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;

@@ -3,13 +3,13 @@ package io.flowcut.activities.models.store.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.storage.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,336 @@
+package io.flowcut.activities.base.step;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.flowcut.activities.base.storage.RecordStore;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.StepStats;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a step over the frames of a chunk. An output that is there already is taken as it is. Otherwise the calling thread
+ * reads frames ahead and writes records behind, while the process's {@link FrameWorkers} compute those in between. Records
+ * come out in the order of the frames, and each frame is computed for itself, so that results do not depend on the number of
+ * threads. What ends early leaves nothing: a chunk is computed as a whole or not at all.
+ */
+public final class FrameRunner {
+    private static final Logger log = LoggerFactory.getLogger(FrameRunner.class);
+
+    private final FrameWorkers workers;
+
+    public FrameRunner(FrameWorkers workers) {
+        this.workers = workers;
+    }
+
+    /**
+     * Runs the step.
+     *
+     * @param steps opens the step; not called when the output is there
+     * @param store where the output is looked for, and goes
+     * @throws FlowCutException of type OutOfMemory when memory ran out; the next attempt computes half as many frames
+     *     together
+     * @throws StepStoppedException when the progress says to stop, or the thread was interrupted. A process that is about to
+     *     end finishes its chunk
+     */
+    public <I> StepStats run(
+            StepKey key,
+            FrameRange frames,
+            Supplier<? extends FrameStep<I>> steps,
+            RecordStore store,
+            StepProgress progress) {
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            int reused = store.has(key.hex()) ? frames.size() : 0;
+            if (reused == 0) {
+                compute(key, frames, steps, store, progress, time);
+            }
+            return new StepStats(key.step(), frames.size() - reused, reused, time.seconds());
+        }
+    }
+
+    /**
+     * Runs a step that needs all of its frames at once, on the calling thread. It takes too long for a process that is about to end.
+     *
+     * @param bytes memory that it takes, which is waited for
+     * @param step gives a record for each frame, and tells before each call of its network how many are finished
+     * @throws FlowCutException as {@link #run}
+     */
+    public StepStats runWhole(
+            StepKey key,
+            FrameRange frames,
+            long bytes,
+            Function<IntConsumer, List<byte[]>> step,
+            RecordStore store,
+            StepProgress progress) {
+        if (store.has(key.hex())) {
+            return new StepStats(key.step(), 0, frames.size(), 0);
+        }
+        acquire(bytes, () -> progress.finished(0));
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            AtomicLong calls = new AtomicLong();
+            List<byte[]> records = step.apply(done -> progress.done(
+                    new StepStats(key.step(), done, 0, time.seconds()),
+                    new Work("calls of the network", calls.incrementAndGet(), 0)));
+            store.write(key.hex(), out -> {
+                for (byte[] record : records) {
+                    Records.append(out, record);
+                }
+            });
+            return new StepStats(key.step(), frames.size(), 0, time.seconds());
+        } catch (OutOfMemoryError e) {
+            throw outOfMemory(key, frames, e);
+        } finally {
+            workers.release(bytes);
+        }
+    }
+
+    /**
+     * Computes all parts of a video, which take the place of frames, and hands their records over in order.
+     *
+     * @param parts their number
+     * @param attempt from 1: each computes half as many parts together
+     * @param records called by this thread
+     * @param alive run now and then, also while it waits for memory
+     * @throws StepStoppedException when the thread was interrupted
+     */
+    public <I> void runParts(FrameStep<I> step, int parts, int attempt, Consumer<byte[]> records, Runnable alive) {
+        try (Chunk<I> chunk = new Chunk<>(step, new FrameRange(0, parts), attempt)) {
+            chunk.handTo(records::accept, written -> alive.run());
+        } catch (IOException e) {
+            throw new IllegalStateException("nothing is written here", e);
+        }
+    }
+
+    /** Takes a record. */
+    private interface Sink {
+        void accept(byte[] record) throws IOException;
+    }
+
+    private <I> void compute(
+            StepKey key,
+            FrameRange frames,
+            Supplier<? extends FrameStep<I>> steps,
+            RecordStore store,
+            StepProgress progress,
+            SharedTime.Share time) {
+        try (FrameStep<I> step = steps.get();
+                Chunk<I> chunk = new Chunk<>(step, frames, progress.attempt())) {
+            store.write(
+                    key.hex(),
+                    out -> chunk.handTo(
+                            record -> Records.append(out, record),
+                            written -> progress.done(new StepStats(key.step(), written, 0, time.seconds()))));
+        } catch (OutOfMemoryError e) {
+            throw outOfMemory(key, frames, e);
+        }
+    }
+
+    private static FlowCutException outOfMemory(StepKey key, FrameRange frames, OutOfMemoryError e) {
+        return new FlowCutException(
+                ErrorType.OUT_OF_MEMORY,
+                "step " + key.step() + ", frames " + frames.first() + " to " + (frames.end() - 1) + ": out of memory: "
+                        + e.getMessage(),
+                e);
+    }
+
+    /** @param alive run while it waits, which may be for minutes behind a step that is run whole */
+    private void acquire(long bytes, Runnable alive) {
+        try {
+            while (!workers.acquire(bytes, Duration.ofSeconds(5))) {
+                alive.run();
+            }
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    private static StepStoppedException interrupted() {
+        Thread.currentThread().interrupt();
+        return new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, "interrupted");
+    }
+
+    /** The frames of a chunk on their way. */
+    private final class Chunk<I> implements AutoCloseable {
+        private final FrameStep<I> step;
+        private final FrameRange frames;
+        private final int batchSize;
+        private final Deque<Batch<I>> batches = new ArrayDeque<>();
+        private int next;
+
+        Chunk(FrameStep<I> step, FrameRange frames, int attempt) {
+            this.step = step;
+            this.frames = frames;
+            batchSize = Math.max(1, step.batch() >> Math.min(attempt - 1, 30));
+            next = frames.first();
+        }
+
+        /** @param progress told how many frames are written */
+        void handTo(Sink records, IntConsumer progress) throws IOException {
+            for (int written = 0; written < frames.size(); ) {
+                int soFar = written;
+                readAhead(() -> report(progress, soFar));
+                Batch<I> batch = batches.getFirst();
+                for (byte[] record : batch.await()) {
+                    // Before the write, which an interrupted thread cannot do.
+                    if (Thread.currentThread().isInterrupted()) {
+                        throw interrupted();
+                    }
+                    records.accept(record);
+                    written++;
+                }
+                batches.removeFirst();
+                workers.release(batch.bytes);
+                handOver();
+                report(progress, written);
+            }
+        }
+
+        private void report(IntConsumer progress, int written) {
+            try {
+                progress.accept(written);
+            } catch (StepStoppedException e) {
+                if (e.reason() != StepStoppedException.Reason.DRAINING) {
+                    throw e;
+                }
+            }
+        }
+
+        /** Reads while there is room, at least what is written next. */
+        private void readAhead(Runnable alive) {
+            while (batches.size() <= workers.threads() && next < frames.end()) {
+                int end = Math.min(frames.end(), next + batchSize);
+                long bytes = step.bytes() * (end - next);
+                if (batches.isEmpty()) {
+                    acquire(bytes, alive);
+                } else if (!workers.tryAcquire(bytes)) {
+                    return;
+                }
+                Batch<I> batch = new Batch<>(step, next, bytes);
+                batches.addLast(batch);
+                try {
+                    for (; next < end; next++) {
+                        batch.inputs.add(step.read(next));
+                    }
+                } catch (RuntimeException | Error e) {
+                    // It comes to the caller in its turn, after the frames before.
+                    batch.fail(e);
+                    next = frames.end();
+                }
+                handOver();
+            }
+        }
+
+        /** Hands batches to the workers, in order: one at a time where they may not be computed side by side. */
+        private void handOver() {
+            for (Batch<I> batch : batches) {
+                if (!batch.handedOver) {
+                    batch.handedOver = true;
+                    try {
+                        workers.execute(step.place(), batch);
+                    } catch (RejectedExecutionException e) {
+                        batch.fail(new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, e));
+                    }
+                }
+                if (!step.sideBySide() && batch.done.getCount() > 0) {
+                    return;
+                }
+            }
+        }
+
+        /** Drops what has not begun and waits for what has. */
+        @Override
+        public void close() {
+            for (Batch<I> batch : batches) {
+                batch.drop();
+                workers.release(batch.bytes);
+            }
+        }
+    }
+
+    /** Frames that are computed together. */
+    private static final class Batch<I> implements Runnable {
+        private final FrameStep<I> step;
+        private final int first;
+        private final long bytes;
+        private final List<I> inputs = new ArrayList<>();
+        private final AtomicBoolean claimed = new AtomicBoolean();
+        private final CountDownLatch done = new CountDownLatch(1);
+        private boolean handedOver;
+        private List<byte[]> records = List.of();
+        private @Nullable Throwable failure;
+
+        Batch(FrameStep<I> step, int first, long bytes) {
+            this.step = step;
+            this.first = first;
+            this.bytes = bytes;
+        }
+
+        @Override
+        public void run() {
+            if (!claimed.compareAndSet(false, true)) {
+                return;
+            }
+            try {
+                records = step.compute(inputs);
+                if (records.size() != inputs.size()) {
+                    throw new IllegalStateException(records.size() + " records for " + inputs.size() + " frames");
+                }
+                log.debug("computed {} {} to {}", step.unit(), first, first + records.size() - 1);
+            } catch (RuntimeException | Error e) {
+                failure = e;
+            } finally {
+                // They may go while the records wait.
+                inputs.clear();
+                done.countDown();
+            }
+        }
+
+        void fail(Throwable cause) {
+            if (claimed.compareAndSet(false, true)) {
+                handedOver = true;
+                failure = cause;
+                done.countDown();
+            }
+        }
+
+        List<byte[]> await() {
+            try {
+                done.await();
+            } catch (InterruptedException e) {
+                throw interrupted();
+            }
+            if (failure instanceof Error error) {
+                throw error;
+            }
+            if (failure instanceof RuntimeException exception) {
+                throw exception;
+            }
+            return records;
+        }
+
+        /** Makes sure that the frames are not computed, or not any more. */
+        void drop() {
+            if (!claimed.compareAndSet(false, true)) {
+                // Also when interrupted: what the frames are read from is closed next.
+                Uninterruptibles.awaitUninterruptibly(done);
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.flowcut.activities.base.step;
+
+import io.flowcut.workflows.video.StepStats;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
+
+/** How a running step reports how far it is, and learns that it shall stop. */
+public interface StepProgress {
+    /**
+     * Reports the finished frames, and that the step is alive; cheap enough for every frame.
+     *
+     * @param frames finished frames, counted from the start of the step's range
+     * @throws StepStoppedException when the step shall end here
+     */
+    void finished(int frames);
+
+    /** The same, with all that a step has done so far: what is known of it when its host is lost. */
+    default void done(StepStats soFar) {
+        finished(soFar.computed());
+    }
+
+    /** The same for a step whose frames are finished all at once, with what it does meanwhile. */
+    default void done(StepStats soFar, Work meanwhile) {
+        done(soFar);
+    }
+
+    /** Progress of the same step whose numbers are shown to users as {@link Work} of this kind. */
+    default StepProgress counting(String what, long total) {
+        return this;
+    }
+
+    /** The same for a file that is read; it takes the bytes so far. */
+    default LongConsumer countingBytes(String what, long total) {
+        StepProgress megabytes = counting("MB " + what, total / 1_000_000);
+        return bytes -> megabytes.finished((int) (bytes / 1_000_000));
+    }
+
+    /** The same for work that has no numbers of its own: each report counts as one. */
+    default StepProgress tally(String what) {
+        StepProgress counted = counting(what, 0);
+        AtomicInteger reports = new AtomicInteger();
+        return any -> counted.finished(reports.incrementAndGet());
+    }
+
+    /** Which attempt at the step this is, from 1. */
+    default int attempt() {
+        return 1;
+    }
+}

@@ -1,0 +1,308 @@
+package io.flowcut.activities.base.storage;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Immutable objects by content, and what each step's key produced:
+ *
+ * <pre>
+ * objects/ab/abcdef...   one file an object, named by the SHA-256 of its content
+ * keys/12/1234...        what a step's key produced: media type, SHA-256 and size, as JSON
+ * manifests/             what runs refer to, for the garbage collection
+ * models/                versions from MLflow's registry, a folder each, which the garbage collection leaves alone
+ * tmp/                   long objects that are being written
+ * </pre>
+ *
+ * References are resolved by their digest, so that a store may be moved, or copied between disks and S3. Writes are atomic:
+ * a reader sees the whole object or none, and several processes may use one store. Reads verify the digest; a corrupt object
+ * is removed, so that the step that made it computes it again. Reading one that is corrupt or missing throws
+ * {@link FlowCutException} of type LostArtifact; every method throws one of type Storage when the store cannot be read or
+ * written. Thread-safe.
+ */
+public class ArtifactStore implements RecordStore {
+    /** Media type of what steps make of chunks. */
+    public static final String RECORDS = "application/vnd.flowcut.frame-records";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ArtifactStore.class);
+    private static final Pattern KEY = Pattern.compile("[A-Za-z0-9]{2}[A-Za-z0-9._-]{0,180}");
+
+    private final FileSystem files;
+    private final Location root;
+    private final StorageListener listener;
+
+    private final Path spills;
+
+    /**
+     * @param root the folder that all of the store lies in
+     * @param spills see {@link #spills}
+     */
+    protected ArtifactStore(FileSystem files, Location root, StorageListener listener, Path spills) {
+        this.spills = spills;
+        this.files = files;
+        this.root = root.path()
+                .map(path -> Location.of(path.toAbsolutePath().normalize()))
+                .orElse(root);
+        this.listener = listener;
+    }
+
+    /** The folder of this machine for the {@link SpillFile} of an object that is too large for memory. */
+    public Path spills() {
+        return spills;
+    }
+
+    FileSystem files() {
+        return files;
+    }
+
+    Location folder(String name) {
+        return root.resolve(name);
+    }
+
+    /** Where the files of a model from MLflow's registry lie. */
+    public Location model(String key) {
+        return folder("models").resolve(requireKey(key));
+    }
+
+    /** Stores bytes; storing the same bytes twice is harmless. */
+    public ArtifactRef put(String mediaType, byte[] content) {
+        try (ArtifactSink sink = create(mediaType)) {
+            sink.write(content);
+            return sink.commit();
+        }
+    }
+
+    public ArtifactRef put(String mediaType, Path file) {
+        try (ArtifactSink sink = create(mediaType)) {
+            Files.copy(file, sink.stream());
+            return sink.commit();
+        } catch (IOException e) {
+            throw DiskFiles.failure(Location.of(file), e);
+        }
+    }
+
+    /** Begins an object whose size is not known beforehand. */
+    public ArtifactSink create(String mediaType) {
+        return new ArtifactSink(files, folder("tmp"), (sha256, size) -> {
+            listener.artifactWritten(size);
+            return reference(mediaType, sha256, size);
+        });
+    }
+
+    private ArtifactRef reference(String mediaType, String sha256, long size) {
+        return new ArtifactRef(object(sha256).uri(), mediaType, sha256, size);
+    }
+
+    /** Reads a whole object. */
+    public byte[] read(ArtifactRef ref) {
+        try (InputStream in = open(ref)) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw DiskFiles.failure(object(ref.sha256()), e);
+        }
+    }
+
+    /**
+     * Opens an object. The digest is verified at its end, where a mismatch throws; so does closing, where no more than
+     * 64 KiB are left to be read, as a parser leaves them that stops at the end of its document.
+     */
+    public InputStream open(ArtifactRef ref) {
+        Location place = object(ref.sha256());
+        InputStream content =
+                files.open(place).orElseThrow(() -> FlowCutException.lost(place.toString(), "missing", null));
+        listener.artifactRead(ref.size());
+        return new Verified(content, ref);
+    }
+
+    /** Copies an object to a file of this machine, for what needs a path. */
+    public void copy(ArtifactRef ref, Path target) {
+        try (InputStream in = open(ref);
+                OutputStream out = Files.newOutputStream(target)) {
+            in.transferTo(out);
+        } catch (IOException e) {
+            throw DiskFiles.failure(Location.of(target), e);
+        }
+    }
+
+    /** Skipped bytes are read, as {@link InputStream} does it, for the digest covers them. */
+    private final class Verified extends InputStream {
+        private static final int LEFT_TO_CLOSING = 1 << 16;
+
+        private final InputStream in;
+        private final MessageDigest digest = Sha256.begin();
+        private final ArtifactRef ref;
+        private boolean ended;
+
+        Verified(InputStream in, ArtifactRef ref) {
+            this.in = in;
+            this.ref = ref;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            int count = in.read(bytes, offset, length);
+            if (count >= 0) {
+                digest.update(bytes, offset, count);
+            } else if (!ended) {
+                ended = true;
+                if (!Sha256.finish(digest).equals(ref.sha256())) {
+                    throw corrupt(ref);
+                }
+            }
+            return count;
+        }
+
+        @Override
+        public void close() throws IOException {
+            try {
+                if (!ended) {
+                    // One byte more than may be left, or the end is not seen.
+                    skip(LEFT_TO_CLOSING + 1);
+                }
+            } finally {
+                ended = true;
+                in.close();
+            }
+        }
+    }
+
+    /** A second reading tells content that was damaged on its way from content that is damaged where it lies. */
+    private FlowCutException corrupt(ArtifactRef ref) {
+        Location place = object(ref.sha256());
+        listener.corrupted(place.toString());
+        try (InputStream in = files.open(place).orElseGet(InputStream::nullInputStream)) {
+            if (new Sha256().stream(in).hex().equals(ref.sha256())) {
+                return FlowCutException.storage(place.toString(), "damaged on its way", null);
+            }
+        } catch (IOException e) {
+            return DiskFiles.failure(place, e);
+        }
+        delete(ref);
+        return FlowCutException.lost(
+                place.toString(), "content does not match its SHA-256; removed, so that it is computed again", null);
+    }
+
+    /** What a step's key produced, as it is stored; the URI is made anew, for the store may have moved. */
+    private record Link(String mediaType, String sha256, long size) {}
+
+    /** What the step with this key produced, when it finished before and the object is still there. */
+    public Optional<ArtifactRef> find(String key) {
+        return readLink(keyFile(key))
+                .filter(ref -> files.stat(object(ref.sha256()))
+                        .filter(object -> object.size() == ref.size())
+                        .isPresent());
+    }
+
+    /** Empty when there is none, or a damaged one, which means to compute again. */
+    Optional<ArtifactRef> readLink(Location file) {
+        try (InputStream in = files.open(file).orElse(null)) {
+            if (in == null) {
+                return Optional.empty();
+            }
+            Link link = Json.COMPACT.readValue(in.readAllBytes(), Link.class);
+            if (link != null && link.sha256 != null && link.mediaType != null && Sha256.isDigest(link.sha256)) {
+                return Optional.of(reference(link.mediaType, link.sha256, link.size));
+            }
+            LOG.warn("{}: not what a step produced; it is computed again", file);
+        } catch (JsonProcessingException e) {
+            LOG.warn("{}: damaged; the step is computed again: {}", file, e.getOriginalMessage());
+        } catch (IOException e) {
+            throw DiskFiles.failure(file, e);
+        }
+        return Optional.empty();
+    }
+
+    /** Records what the step with this key produced. */
+    public void link(String key, ArtifactRef ref) {
+        Link link = new Link(ref.mediaType(), ref.sha256(), ref.size());
+        files.write(keyFile(key), out -> out.write(Json.COMPACT.writeValueAsBytes(link)));
+    }
+
+    @Override
+    public boolean has(String key) {
+        return find(key).isPresent();
+    }
+
+    @Override
+    public Optional<InputStream> open(String key) {
+        return find(key).map(this::open);
+    }
+
+    @Override
+    public void remove(String key) {
+        files.delete(keyFile(key));
+    }
+
+    @Override
+    public void write(String key, Content content) {
+        try (ArtifactSink sink = create(RECORDS)) {
+            content.writeTo(sink.stream());
+            link(key, sink.commit());
+        } catch (IOException e) {
+            throw DiskFiles.failure(keyFile(key), e);
+        }
+    }
+
+    /**
+     * Removes an object; nothing happens when there is none. Objects are shared by all keys that produced the same content:
+     * delete only what holds its own key, or leave it to the garbage collection.
+     */
+    public void delete(ArtifactRef ref) {
+        files.delete(object(ref.sha256()));
+    }
+
+    /**
+     * Keeps what a manifest refers to from the garbage collection, in place of an earlier manifest of this id.
+     *
+     * @param id like a key
+     * @param manifest JSON that holds references as {@link ArtifactRef} is written; what they lead to is kept as well
+     */
+    public void keep(String id, byte[] manifest) {
+        files.write(folder("manifests").resolve(requireKey(id)), out -> out.write(manifest));
+    }
+
+    /** A manifest that is kept; empty when there is none. */
+    public Optional<byte[]> kept(String id) {
+        return files.read(folder("manifests").resolve(requireKey(id)));
+    }
+
+    private Location object(String sha256) {
+        if (!Sha256.isDigest(sha256)) {
+            throw FlowCutException.storage(sha256, "not a SHA-256", null);
+        }
+        return folder("objects/" + sha256.substring(0, 2) + "/" + sha256);
+    }
+
+    private Location keyFile(String key) {
+        return folder("keys/" + requireKey(key).substring(0, 2) + "/" + key);
+    }
+
+    /**
+     * Returns the key.
+     *
+     * @throws FlowCutException of type Storage when it could lead out of its folder
+     */
+    static String requireKey(String key) {
+        if (!KEY.matcher(key).matches()) {
+            throw FlowCutException.storage(key, "not a key", null);
+        }
+        return key;
+    }
+}

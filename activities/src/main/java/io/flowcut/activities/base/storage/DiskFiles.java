@@ -1,0 +1,310 @@
+package io.flowcut.activities.base.storage;
+
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Files on local and mounted disks. A file is written beside its place, under a name that is shown to nobody, and renamed. */
+public final class DiskFiles implements FileSystem {
+    private static final String DRAFT = ".flowcut-";
+    /** A draft is written to all the time; one untouched for so long belongs to a killed process. */
+    private static final Duration STALE = Duration.ofHours(6);
+
+    private final boolean durable;
+
+    /** @param durable whether files outlive a power cut, and not only this process; it takes some milliseconds a file */
+    public DiskFiles(boolean durable) {
+        this.durable = durable;
+    }
+
+    private static Path path(Location place) {
+        return place.path().orElseThrow(() -> new IllegalArgumentException("not on a disk: " + place));
+    }
+
+    @Override
+    public Optional<Entry> stat(Location place) {
+        Path path = path(place);
+        if (!Files.exists(path)) {
+            if (Files.isSymbolicLink(path)) {
+                throw FlowCutException.badInput(place.toString(), "a link that leads nowhere");
+            }
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(entry(path, Files.readAttributes(path, BasicFileAttributes.class)));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failure(place, e);
+        }
+    }
+
+    private static Entry entry(Path path, BasicFileAttributes attributes) {
+        return new Entry(
+                Location.of(path),
+                attributes.isDirectory(),
+                attributes.size(),
+                attributes.lastModifiedTime().toInstant(),
+                attributes.fileKey() == null ? "" : attributes.fileKey().toString());
+    }
+
+    @Override
+    public void list(Location folder, Consumer<Entry> found) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path(folder))) {
+            for (Path file : files) {
+                if (!isDraft(file)) {
+                    listed(file).ifPresent(found);
+                }
+            }
+        } catch (NoSuchFileException e) {
+            // Nothing lies there.
+        } catch (IOException | DirectoryIteratorException e) {
+            throw failure(folder, e);
+        }
+    }
+
+    /** A link that leads nowhere is shown, too; who opens it finds that nothing is there. */
+    private static Optional<Entry> listed(Path file) throws IOException {
+        LinkOption[] follow = Files.exists(file) ? new LinkOption[0] : new LinkOption[] {LinkOption.NOFOLLOW_LINKS};
+        try {
+            return Optional.of(entry(file, Files.readAttributes(file, BasicFileAttributes.class, follow)));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isDraft(Path file) {
+        return file.getFileName().toString().startsWith(DRAFT);
+    }
+
+    /** {@inheritDoc} What killed processes left half written is removed on the way. */
+    @Override
+    public void walk(Location folder, Consumer<Entry> found) {
+        Instant oldest = Instant.now().minus(STALE);
+        visit(folder, new Visitor() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                if (!isDraft(file)) {
+                    found.accept(entry(file, attributes));
+                } else if (attributes.lastModifiedTime().toInstant().isBefore(oldest)) {
+                    Files.deleteIfExists(file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+
+    /** Files may vanish while they are visited. */
+    private static class Visitor extends SimpleFileVisitor<Path> {
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+            if (e instanceof NoSuchFileException) {
+                return FileVisitResult.CONTINUE;
+            }
+            throw e;
+        }
+    }
+
+    private static void visit(Location folder, Visitor visitor) {
+        try {
+            Files.walkFileTree(path(folder), visitor);
+        } catch (IOException e) {
+            throw failure(folder, e);
+        }
+    }
+
+    @Override
+    public Optional<InputStream> open(Location file) {
+        if (!Files.isRegularFile(path(file))) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Files.newInputStream(path(file)));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failure(file, e);
+        }
+    }
+
+    @Override
+    public Draft create(Location file) {
+        try {
+            return new DiskDraft(path(file));
+        } catch (IOException e) {
+            throw failure(file, e);
+        }
+    }
+
+    private final class DiskDraft implements Draft {
+        private final Path target;
+        private final Path draft;
+        private final FileChannel channel;
+        private final OutputStream stream;
+
+        DiskDraft(Path file) throws IOException {
+            target = file.toAbsolutePath();
+            draft = target.resolveSibling(DRAFT + UUID.randomUUID() + ".tmp");
+            Files.createDirectories(target.getParent());
+            channel = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            stream = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16) {
+                @Override
+                public void close() throws IOException {
+                    flush();
+                }
+            };
+        }
+
+        @Override
+        public OutputStream stream() {
+            return stream;
+        }
+
+        @Override
+        public void commit() {
+            try {
+                stream.flush();
+                if (durable) {
+                    channel.force(true);
+                }
+                channel.close();
+                rename(draft, target);
+            } catch (IOException e) {
+                throw failure(Location.of(target), e);
+            }
+        }
+
+        /** What is left in the buffer is not written, which would fail again on a full disk. */
+        @Override
+        public void close() {
+            try {
+                channel.close();
+                Files.deleteIfExists(draft);
+            } catch (IOException e) {
+                throw failure(Location.of(target), e);
+            }
+        }
+    }
+
+    private void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        if (durable) {
+            // A name outlives a power cut only when the folder's own list is on the disk.
+            try (FileChannel names = FileChannel.open(to.getParent(), StandardOpenOption.READ)) {
+                names.force(true);
+            }
+        }
+    }
+
+    @Override
+    public void move(Location from, Location to) {
+        Path target = path(to).toAbsolutePath();
+        try {
+            Files.createDirectories(target.getParent());
+            rename(path(from), target);
+        } catch (NoSuchFileException e) {
+            throw failure(from, e);
+        } catch (IOException e) {
+            throw failure(to, e);
+        }
+    }
+
+    @Override
+    public void replaceFolder(Location from, Location to, Runnable moved) {
+        if (!Files.exists(path(from))) {
+            return;
+        }
+        // No folder can be renamed to one that holds something. After a kill the old one goes with what is around the
+        // source.
+        Location old = from.parent().resolve(DRAFT + UUID.randomUUID());
+        if (Files.exists(path(to))) {
+            move(to, old);
+        }
+        move(from, to);
+        deleteAll(old);
+    }
+
+    @Override
+    public void delete(Collection<Location> files) {
+        for (Location file : files) {
+            try {
+                Files.deleteIfExists(path(file));
+            } catch (IOException e) {
+                throw failure(file, e);
+            }
+        }
+    }
+
+    @Override
+    public void deleteAll(Location folder) {
+        visit(folder, new Visitor() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                Files.deleteIfExists(file);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path left, @Nullable IOException e) throws IOException {
+                Files.deleteIfExists(left);
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+
+    @Override
+    public void tidy(Location folder) {
+        if (!Files.isDirectory(path(folder))) {
+            return;
+        }
+        try (DirectoryStream<Path> drafts = Files.newDirectoryStream(path(folder), DRAFT + "*.tmp")) {
+            for (Path draft : drafts) {
+                Files.deleteIfExists(draft);
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            throw failure(folder, e);
+        }
+    }
+
+    /** One line for the user: what the operating system says, without Java's class names. */
+    static FlowCutException failure(Location place, Exception e) {
+        if (e instanceof AccessDeniedException) {
+            // Waiting does not help.
+            return new FlowCutException(ErrorType.BAD_INPUT, place + ": access denied", e);
+        }
+        String text = e instanceof FileSystemException system ? system.getReason() : e.getMessage();
+        String cause = e instanceof NoSuchFileException
+                ? "missing"
+                : e instanceof ClosedByInterruptException
+                        ? "interrupted"
+                        : text == null ? e.getClass().getSimpleName() : text;
+        return FlowCutException.storage(
+                place.toString(), cause.contains("No space left") ? "no space left on the disk" : cause, e);
+    }
+}

@@ -1,0 +1,121 @@
+package io.flowcut.activities.base.storage;
+
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The one way to reach files. A file appears whole or not at all, and a folder is there as long as something lies in it.
+ * Thread-safe. Every method throws {@link FlowCutException} of type Storage, whose text holds no credential, when files
+ * cannot be read or written.
+ */
+public interface FileSystem {
+    /**
+     * What is known about a file without reading it.
+     *
+     * @param folder whether it is a folder; of a folder only the stamp counts
+     * @param size length in bytes
+     * @param modified when it was written last
+     * @param stamp tells it from another one that takes its place; empty where nothing does
+     */
+    record Entry(Location location, boolean folder, long size, Instant modified, String stamp) {}
+
+    /** Whether a call failed because the user may not read that place. */
+    static boolean isDenied(FlowCutException failure) {
+        return failure.getCause() instanceof AccessDeniedException
+                || String.valueOf(failure.getMessage()).matches("(?s).*: (access denied|S3 answers 403)");
+    }
+
+    /** Looks at a file or folder; empty when there is none. */
+    Optional<Entry> stat(Location place);
+
+    /** Shows what lies directly in a folder, in no order. */
+    void list(Location folder, Consumer<Entry> found);
+
+    /** Shows all files below a folder, in no order; what others remove meanwhile may be left out. */
+    void walk(Location folder, Consumer<Entry> found);
+
+    /** Opens a file, which is read on where a connection broke; empty when there is none. */
+    Optional<InputStream> open(Location file);
+
+    /** The content of a small file; empty when there is none. */
+    default Optional<byte[]> read(Location file) {
+        return open(file).map(opened -> {
+            try (InputStream in = opened) {
+                return in.readAllBytes();
+            } catch (IOException e) {
+                throw DiskFiles.failure(file, e);
+            }
+        });
+    }
+
+    /** Begins a file, in place of one that may be there. */
+    Draft create(Location file);
+
+    /** A file in the making. Nothing of it is visible before the commit; closing it without leaves no trace. */
+    interface Draft extends AutoCloseable {
+        /** Where the content goes. Closing the stream ends the content, and does not commit it. */
+        OutputStream stream();
+
+        /** Puts the file in its place. */
+        void commit();
+
+        @Override
+        void close();
+    }
+
+    /** Writes a file, in place of one that may be there. */
+    default void write(Location file, Content content) {
+        try (Draft draft = create(file)) {
+            content.writeTo(draft.stream());
+            draft.commit();
+        } catch (IOException e) {
+            throw DiskFiles.failure(file, e);
+        }
+    }
+
+    /** Copies a file, in place of one that may be there. */
+    default void copy(Location from, Location to) {
+        try (InputStream in =
+                open(from).orElseThrow(() -> FlowCutException.storage(from.toString(), "missing", null))) {
+            write(to, in::transferTo);
+        } catch (IOException e) {
+            throw DiskFiles.failure(from, e);
+        }
+    }
+
+    /** Puts a file in the place of one that may be there. The source goes last, so a move that failed can be repeated. */
+    void move(Location from, Location to);
+
+    /**
+     * Gives a folder the content of another one, and nothing else. A call that failed can be repeated: the source is either gone
+     * at once, and nothing changes without one, or it stays whole for its owner to delete.
+     *
+     * @param moved run after each file, by any thread, where files are moved one by one
+     */
+    void replaceFolder(Location from, Location to, Runnable moved);
+
+    /** Deletes files; those that are not there do not matter. */
+    void delete(Collection<Location> files);
+
+    /** Deletes a file that may be there. */
+    default void delete(Location file) {
+        delete(List.of(file));
+    }
+
+    /** Deletes all that lies below a folder. */
+    void deleteAll(Location folder);
+
+    /**
+     * Removes what killed writers left unfinished in a folder, which is shown to nobody. Only for who has the folder to
+     * itself: what another one is writing there at the moment fails.
+     */
+    default void tidy(Location folder) {}
+}

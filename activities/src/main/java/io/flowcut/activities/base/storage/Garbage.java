@@ -1,0 +1,203 @@
+package io.flowcut.activities.base.storage;
+
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes from a store what no run refers to. What a manifest leads to is found by following references through all objects
+ * of JSON, whatever they describe: an {@link ArtifactRef} is known by its media type and digest, which stand side by side
+ * wherever one is written.
+ */
+public final class Garbage {
+    private static final Logger LOG = LoggerFactory.getLogger(Garbage.class);
+    private static final Pattern REFERENCE =
+            Pattern.compile("\"mediaType\"\\s*:\\s*\"([^\"]*)\"\\s*,\\s*\"sha256\"\\s*:\\s*\"([0-9a-f]{64})\"");
+    /** A reference that is cut by the end of a piece is found in the next, which repeats so many characters. */
+    private static final int OVERLAP = 512;
+
+    private static final int PIECE = 1 << 20;
+    private static final int KEYS_AT_A_TIME = 16;
+    /** Files that are judged before the next are listed. */
+    private static final int PAGE = 1000;
+
+    private final ArtifactStore store;
+    private final FileSystem files;
+
+    public Garbage(ArtifactStore store) {
+        this.store = store;
+        files = store.files();
+    }
+
+    /** The manifests that {@link ArtifactStore#keep} stored, by their ids. */
+    public Map<String, byte[]> manifests() {
+        Map<String, byte[]> found = new TreeMap<>();
+        files.walk(
+                store.folder("manifests"),
+                entry -> files.read(entry.location())
+                        .ifPresent(content -> found.put(entry.location().name(), content)));
+        return found;
+    }
+
+    public void forget(String id) {
+        files.delete(store.folder("manifests").resolve(ArtifactStore.requireKey(id)));
+    }
+
+    /**
+     * The SHA-256 of all objects that manifests lead to. What only an object leads to that the store has lost is not found,
+     * and no run would find it either.
+     */
+    Set<String> live(Collection<byte[]> manifests) {
+        Set<String> live = new HashSet<>();
+        Deque<ArtifactRef> toRead = new ArrayDeque<>();
+        for (byte[] manifest : manifests) {
+            follow(new String(manifest, StandardCharsets.UTF_8), live, toRead);
+            while (!toRead.isEmpty()) {
+                read(toRead.remove(), live, toRead);
+            }
+        }
+        return live;
+    }
+
+    private static void follow(String text, Set<String> live, Deque<ArtifactRef> toRead) {
+        Matcher matcher = REFERENCE.matcher(text);
+        while (matcher.find()) {
+            if (live.add(matcher.group(2)) && matcher.group(1).contains("json")) {
+                toRead.add(new ArtifactRef("", matcher.group(1), matcher.group(2), 0));
+            }
+        }
+    }
+
+    private void read(ArtifactRef ref, Set<String> live, Deque<ArtifactRef> toRead) {
+        try (InputStream in = store.open(ref)) {
+            String before = "";
+            for (byte[] piece = in.readNBytes(PIECE); piece.length > 0; piece = in.readNBytes(PIECE)) {
+                // References are ASCII; other characters may be cut without harm.
+                String text = before + new String(piece, StandardCharsets.ISO_8859_1);
+                follow(text, live, toRead);
+                before = text.substring(Math.max(0, text.length() - OVERLAP));
+            }
+        } catch (IOException e) {
+            throw FlowCutException.storage(ref.sha256(), "cannot be read: " + e.getMessage(), e);
+        } catch (FlowCutException e) {
+            if (e.type() != ErrorType.LOST_ARTIFACT) {
+                throw e;
+            }
+            LOG.warn("what it leads to is not kept: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * What was removed.
+     *
+     * @param keys records of what a step's key produced
+     * @param bytes size of the objects
+     */
+    public record Collected(int keys, int objects, long bytes) {}
+
+    /**
+     * Removes all keys whose object no manifest leads to, and all objects that neither a manifest leads to nor a key that
+     * stays.
+     *
+     * @param grace what was written within this time stays, for a run may be about to refer to it; longer than the longest
+     *     step of a running worker
+     * @param dryRun whether to count only
+     */
+    public Collected collect(Collection<byte[]> manifests, Duration grace, boolean dryRun) {
+        Sweep sweep = new Sweep(live(manifests), Instant.now().minus(grace), dryRun);
+        // Keys go first: were it the other way round, a key could be found whose object is about to vanish.
+        files.walk(store.folder("keys"), sweep::key);
+        sweep.judgeKeys();
+        files.walk(store.folder("objects"), sweep::object);
+        files.walk(store.folder("tmp"), sweep::draft);
+        sweep.delete();
+        return new Collected(sweep.keys, sweep.objects, sweep.bytes);
+    }
+
+    private final class Sweep {
+        private final Set<String> live;
+        private final Instant oldest;
+        private final boolean dryRun;
+        private final List<FileSystem.Entry> page = new ArrayList<>();
+        private final List<Location> doomed = new ArrayList<>();
+        private int keys;
+        private int objects;
+        private long bytes;
+
+        Sweep(Set<String> live, Instant oldest, boolean dryRun) {
+            this.live = live;
+            this.oldest = oldest;
+            this.dryRun = dryRun;
+        }
+
+        private boolean isOld(FileSystem.Entry entry) {
+            return entry.modified().isBefore(oldest);
+        }
+
+        void key(FileSystem.Entry entry) {
+            page.add(entry);
+            if (page.size() == PAGE) {
+                judgeKeys();
+            }
+        }
+
+        void judgeKeys() {
+            Map<FileSystem.Entry, Optional<ArtifactRef>> read = new ConcurrentHashMap<>();
+            Parallel.forEach(KEYS_AT_A_TIME, page, key -> read.put(key, store.readLink(key.location())));
+            read.forEach((key, ref) -> {
+                if (!isOld(key)) {
+                    ref.ifPresent(kept -> live.add(kept.sha256()));
+                } else if (ref.filter(found -> live.contains(found.sha256())).isEmpty()) {
+                    keys++;
+                    doomed.add(key.location());
+                }
+            });
+            page.clear();
+            delete();
+        }
+
+        void object(FileSystem.Entry entry) {
+            if (isOld(entry) && !live.contains(entry.location().name())) {
+                objects++;
+                bytes += entry.size();
+                draft(entry);
+            }
+        }
+
+        void draft(FileSystem.Entry entry) {
+            if (isOld(entry)) {
+                doomed.add(entry.location());
+            }
+            if (doomed.size() == PAGE) {
+                delete();
+            }
+        }
+
+        void delete() {
+            if (!dryRun) {
+                files.delete(doomed);
+            }
+            doomed.clear();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.flowcut.activities.base.storage;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import java.nio.charset.StandardCharsets;
+
+/** JSON as the program writes it where nothing else is asked of it. */
+public final class Json {
+    /** On one line. */
+    public static final JsonMapper COMPACT =
+            JsonMapper.builder().addModule(new Jdk8Module()).build();
+
+    /** For people to read. */
+    public static final JsonMapper READABLE =
+            COMPACT.rebuild().enable(SerializationFeature.INDENT_OUTPUT).build();
+
+    private Json() {}
+
+    /** One of the program's own objects on one line. */
+    public static String text(Object value) {
+        return text(COMPACT, value);
+    }
+
+    /** The same with a newline, in UTF-8: a line of a file of JSON lines. */
+    public static byte[] line(Object value) {
+        return (text(value) + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The content of a file for people to read. */
+    public static byte[] readable(Object value) {
+        return (text(READABLE, value) + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The content of an artifact. Unlike {@link #text}, it escapes characters beyond 16 bits, and digests depend on that. */
+    public static byte[] bytes(Object value) {
+        try {
+            return COMPACT.writeValueAsBytes(value);
+        } catch (JsonProcessingException e) {
+            throw unwritable(value, e);
+        }
+    }
+
+    private static String text(JsonMapper mapper, Object value) {
+        try {
+            return mapper.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw unwritable(value, e);
+        }
+    }
+
+    static IllegalStateException unwritable(Object value, JsonProcessingException e) {
+        return new IllegalStateException(value.getClass().getSimpleName() + " cannot be written as JSON", e);
+    }
+}

@@ -1,0 +1,147 @@
+package io.flowcut.activities.base.storage;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectReader;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * An artifact of compressed JSON lines in the making, one object a line, so that neither writer nor reader holds more than one.
+ * Closing it without a commit leaves no trace.
+ */
+public final class JsonLines implements AutoCloseable {
+    private static final String MEDIA_TYPE = "application/gzip";
+    private final ArtifactSink sink;
+    private final OutputStream out;
+    private int count;
+
+    public JsonLines(ArtifactStore store) {
+        sink = store.create(MEDIA_TYPE);
+        try {
+            out = new GZIPOutputStream(sink.stream(), 1 << 16);
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    public static ArtifactRef store(ArtifactStore store, Iterable<?> objects) {
+        try (JsonLines lines = new JsonLines(store)) {
+            objects.forEach(lines::write);
+            return lines.commit();
+        }
+    }
+
+    public void write(Object object) {
+        try {
+            StoredJson.writeTo(out, object);
+            out.write('\n');
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+        count++;
+    }
+
+    /** Number of objects so far. */
+    public int count() {
+        return count;
+    }
+
+    /** Makes the artifact durable. */
+    public ArtifactRef commit() {
+        try {
+            out.close();
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+        return sink.commit();
+    }
+
+    @Override
+    public void close() {
+        sink.close();
+    }
+
+    /**
+     * Opens an artifact to read its objects, once and in order. Its digest has been verified when there is no further one.
+     *
+     * @throws FlowCutException of type Storage, here and from the iterator, when it cannot be read
+     */
+    public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, Class<T> type) {
+        return open(store, lines, Json.COMPACT.readerFor(type));
+    }
+
+    /** The same with a reader of the caller's. */
+    public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, ObjectReader objects) {
+        InputStream stream = store.open(lines);
+        try {
+            return new Reader<>(lines.uri(), objects.readValues(new GZIPInputStream(stream, 1 << 16)));
+        } catch (IOException e) {
+            throw unreadable(lines.uri(), e);
+        }
+    }
+
+    /** Reads all objects of an artifact. */
+    public static <T> List<T> read(ArtifactStore store, ArtifactRef lines, Class<T> type) {
+        List<T> all = new ArrayList<>();
+        try (Reader<T> reader = open(store, lines, type)) {
+            reader.forEachRemaining(all::add);
+        }
+        return all;
+    }
+
+    /** The objects of an artifact. */
+    public static final class Reader<T> implements Iterator<T>, AutoCloseable {
+        private final String name;
+        private final MappingIterator<T> objects;
+
+        private Reader(String name, MappingIterator<T> objects) {
+            this.name = name;
+            this.objects = objects;
+        }
+
+        @Override
+        public boolean hasNext() {
+            try {
+                return objects.hasNextValue();
+            } catch (IOException e) {
+                throw unreadable(name, e);
+            }
+        }
+
+        @Override
+        public T next() {
+            try {
+                return objects.nextValue();
+            } catch (IOException e) {
+                throw unreadable(name, e);
+            }
+        }
+
+        @Override
+        public void close() {
+            try {
+                objects.close();
+            } catch (IOException e) {
+                throw unreadable(name, e);
+            }
+        }
+    }
+
+    private static FlowCutException unwritable(IOException e) {
+        return FlowCutException.storage("JSON lines", "cannot be written: " + e.getMessage(), e);
+    }
+
+    private static FlowCutException unreadable(String name, IOException e) {
+        String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
+        return FlowCutException.storage(name, "cannot be read: " + cause, e);
+    }
+}

@@ -1,0 +1,59 @@
+package io.flowcut.activities.base.storage;
+
+/** The names in an output folder. Users and their programs know them. */
+public final class OutputNames {
+    public static final String ANNOTATIONS = "annotations.json";
+    public static final String SEGMENTS = "segments.json";
+    public static final String SUMMARY = "run.json";
+    public static final String REPORT = "report.html";
+    public static final String PREVIEW = "labels.png";
+    /** In the folder of a preview: the given labels on their frames. */
+    public static final String PROMPTS_SHEET = "prompts.png";
+    /** A folder of masks for each video. */
+    public static final String MASKS = "masks";
+    /** What people corrected, a file for each video. */
+    public static final String CHECKED = "checked";
+
+    /** What the model of a self-training added and dropped. */
+    public static final String COMPARISON = "comparison.json";
+
+    /** The program's own folder. */
+    public static final String OWN = ".flowcut";
+
+    /** Outputs that are not published yet. */
+    public static final String STAGING = OWN + "/staging";
+    /** The artifact store, where no other one is set. */
+    public static final String ARTIFACTS = OWN + "/artifacts";
+    /** What the tracking server has to be told. */
+    public static final String TRACKING = OWN + "/tracking";
+    /** Held by the run that works in the folder. */
+    public static final String LOCK = OWN + "/lock";
+    /** Held while an evaluation adds its metrics to the outbox, since several may run side by side. */
+    public static final String EVALUATION_LOCK = OWN + "/evaluation.lock";
+    /** What the store knows the run by that wrote the labels. */
+    public static final String RUN = OWN + "/run.json";
+    /** The id of every video that was ever labelled into the folder. */
+    public static final String VIDEO_IDS = OWN + "/videos.jsonl";
+    /** What was read of the prompts of the last job, for its run.json. */
+    public static final String PROMPTS = OWN + "/prompts.json";
+    /** There while the labels lack corrections of an import or a review: what is needed to finish them after a failure. */
+    public static final String IMPORT = OWN + "/import.json";
+    /** What was exported to the folder, a name a line. */
+    public static final String EXPORTS = OWN + "/exports";
+    /** The id of the job whose workers write to the folder. */
+    public static final String JOB = OWN + "/job";
+
+    /** What a review keeps between its starts: the keys of classes, and the objects that wait for propagation. */
+    public static final String REVIEW = OWN + "/review";
+
+    /** In both label outputs of a self-training: the tracks with masks that the other one lacks. */
+    public static final String COMPARED = OWN + "/compared.jsonl";
+
+    /** The id of the self-training whose stages lie in the folder. */
+    public static final String SELF_TRAINING = OWN + "/self-training";
+
+    /** There when the folder is a stage of a self-training, and its artifacts lie in the store of the folder above. */
+    public static final String STORE_ABOVE = OWN + "/store-above";
+
+    private OutputNames() {}
+}

@@ -1,0 +1,75 @@
+package io.flowcut.activities.base.storage;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Knows what this program wrote itself, so that outputs may lie among inputs. The outputs of a run are known by their names
+ * in a folder where a run was at work. What was exported is listed in {@code .flowcut/exports} beside it, a name a line.
+ */
+public final class OwnOutputs {
+    private static final Set<String> OF_RUNS = Set.of(
+            OutputNames.MASKS,
+            "samples",
+            OutputNames.PREVIEW,
+            OutputNames.ANNOTATIONS,
+            OutputNames.SEGMENTS,
+            OutputNames.REPORT,
+            OutputNames.REPORT + ".tmp",
+            OutputNames.SUMMARY);
+    private static final Pattern PICTURE_OR_VIDEO = Pattern.compile("\\.(png|jpg|mp4)$");
+    /** An artifact store that lies in an input folder. */
+    private static final Pattern ARTIFACT = Pattern.compile("[0-9a-f]{64}");
+
+    private OwnOutputs() {}
+
+    /** Those of the names in a folder that this program wrote. */
+    public static Set<String> among(FileSystem files, Location folder, Collection<String> names) {
+        Set<String> own = new HashSet<>();
+        boolean marked = names.contains(OutputNames.OWN);
+        if (marked) {
+            own.addAll(exports(files, folder));
+        }
+        boolean run = marked || names.contains(OutputNames.SUMMARY);
+        for (String name : names) {
+            if ((run && OF_RUNS.contains(name)) || ARTIFACT.matcher(name).matches()) {
+                own.add(name);
+            }
+        }
+        return own;
+    }
+
+    /** Whether a name in a folder says that this program was at work there. */
+    public static boolean isMark(String name) {
+        return name.equals(OutputNames.OWN) || name.equals(OutputNames.SUMMARY);
+    }
+
+    private static Set<String> exports(FileSystem files, Location folder) {
+        return files.read(folder.resolve(OutputNames.EXPORTS)).stream()
+                .flatMap(list -> new String(list, StandardCharsets.UTF_8).lines())
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Remembers what is exported to a folder, as far as it could be taken for an input: folders, pictures and videos.
+     *
+     * @param path of a file in the folder, with {@code /} between its parts
+     */
+    public static void exported(FileSystem files, Location folder, String path) {
+        int slash = path.indexOf('/');
+        String name = slash < 0 ? path : path.substring(0, slash);
+        if (slash < 0 && !PICTURE_OR_VIDEO.matcher(name).find()) {
+            return;
+        }
+        Set<String> names = new TreeSet<>(exports(files, folder));
+        if (names.add(name)) {
+            byte[] lines = (String.join("\n", names) + "\n").getBytes(StandardCharsets.UTF_8);
+            files.write(folder.resolve(OutputNames.EXPORTS), out -> out.write(lines));
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.flowcut.activities.base.storage;
+
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Does the same with many files at a time: calls that wait for S3. */
+final class Parallel {
+    private static final Logger LOG = LoggerFactory.getLogger(Parallel.class);
+
+    private Parallel() {}
+
+    /** Returns when all is done; the first failure ends it. */
+    static <T> void forEach(int threads, Collection<T> items, Consumer<T> action) {
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
+        try {
+            List<Future<?>> all = new ArrayList<>(items.size());
+            items.forEach(item -> all.add(pool.submit(() -> action.accept(item))));
+            for (Future<?> one : all) {
+                one.get();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw FlowCutException.storage("storage", "interrupted", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof FlowCutException known) {
+                throw known;
+            }
+            throw new IllegalStateException(e.getCause());
+        } finally {
+            stop(pool);
+        }
+    }
+
+    /** A call that is still under way could overtake those of the next attempt. */
+    private static void stop(ExecutorService pool) {
+        pool.shutdownNow();
+        try {
+            if (!pool.awaitTermination(1, TimeUnit.MINUTES)) {
+                LOG.warn("calls to the storage are still under way after a failure");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

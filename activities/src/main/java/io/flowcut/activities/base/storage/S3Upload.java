@@ -1,0 +1,181 @@
+package io.flowcut.activities.base.storage;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Locale;
+import java.util.UUID;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/**
+ * Sends an object, which is there whole or not at all. Its content is collected on the disk first, in a file without a name
+ * that goes with the process, so that calls can be repeated.
+ */
+final class S3Upload implements FileSystem.Draft {
+    private final S3Connection connection;
+    private final Location file;
+    /** Where the content is collected: what a full disk's message names. */
+    private final Location folder;
+
+    private final FileChannel content;
+    private final OutputStream out;
+
+    /** @param folder where the content is collected */
+    S3Upload(S3Connection connection, Path folder, Location file) {
+        this.connection = connection;
+        this.file = file;
+        this.folder = Location.of(folder);
+        try {
+            Files.createDirectories(folder);
+            content = FileChannel.open(
+                    folder.resolve("upload-" + UUID.randomUUID()),
+                    StandardOpenOption.CREATE_NEW,
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.DELETE_ON_CLOSE);
+        } catch (IOException e) {
+            throw DiskFiles.failure(this.folder, e);
+        }
+        out = new BufferedOutputStream(Channels.newOutputStream(content), 1 << 16) {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                try {
+                    super.write(bytes, offset, length);
+                } catch (IOException e) {
+                    throw DiskFiles.failure(S3Upload.this.folder, e);
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                flush();
+            }
+        };
+    }
+
+    @Override
+    public OutputStream stream() {
+        return out;
+    }
+
+    @Override
+    public void commit() {
+        long size;
+        try {
+            out.flush();
+            size = content.size();
+        } catch (IOException e) {
+            throw DiskFiles.failure(folder, e);
+        }
+        try {
+            if (size <= connection.sizes().oneCall()) {
+                sendWhole(size);
+            } else {
+                new S3Parts(connection, file).make(mediaType(), size, this::send);
+            }
+        } catch (SdkException e) {
+            throw S3Connection.failure(file, e);
+        }
+    }
+
+    private void sendWhole(long size) {
+        connection
+                .client()
+                .putObject(
+                        request -> request.bucket(file.bucket())
+                                .key(file.key())
+                                .contentType(mediaType())
+                                .contentMD5(md5(0, size))
+                                .overrideConfiguration(S3Connection.timeFor(size)),
+                        body(0, size));
+        connection.listener().uploaded(size);
+    }
+
+    /** Sends a part; returns its ETag. */
+    private String send(S3Parts.Part part) {
+        String etag = connection
+                .client()
+                .uploadPart(
+                        request -> request.bucket(file.bucket())
+                                .key(file.key())
+                                .uploadId(part.upload())
+                                .partNumber(part.number())
+                                .contentMD5(md5(part.from(), part.size()))
+                                .overrideConfiguration(S3Connection.timeFor(part.size())),
+                        body(part.from(), part.size()))
+                .eTag();
+        connection.listener().uploaded(part.size());
+        return etag;
+    }
+
+    /** A section of the content, read from its beginning in every attempt. */
+    private RequestBody body(long from, long size) {
+        return RequestBody.fromContentProvider(() -> new Section(from, size), size, mediaType());
+    }
+
+    /** S3 refuses what arrives with another digest; MD5 is the one that all services know. */
+    private String md5(long from, long size) {
+        try (InputStream in = new Section(from, size)) {
+            return Md5Utils.md5AsBase64(in);
+        } catch (IOException e) {
+            throw DiskFiles.failure(folder, e);
+        }
+    }
+
+    /** Reads a section of the content, which stays open. */
+    private final class Section extends InputStream {
+        private final long end;
+        private long position;
+
+        Section(long from, long size) {
+            position = from;
+            end = from + size;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            if (position == end) {
+                return -1;
+            }
+            ByteBuffer some = ByteBuffer.wrap(bytes, offset, (int) Math.min(length, end - position));
+            int count = content.read(some, position);
+            position += Math.max(0, count);
+            return count;
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            content.close();
+        } catch (IOException e) {
+            throw DiskFiles.failure(folder, e);
+        }
+    }
+
+    /** The media type that browsers go by. */
+    private String mediaType() {
+        String name = file.name().toLowerCase(Locale.ROOT);
+        return switch (name.substring(name.lastIndexOf('.') + 1)) {
+            case "json" -> "application/json";
+            case "png" -> "image/png";
+            case "html" -> "text/html; charset=utf-8";
+            default -> "application/octet-stream";
+        };
+    }
+}

@@ -1,0 +1,112 @@
+package io.flowcut.activities.base.storage;
+
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a process reads from and writes to: its artifact store, inputs and outputs wherever they lie, and scratch, which is
+ * opened when it is first needed. Thread-safe.
+ */
+public final class Storage implements AutoCloseable {
+    private final StorageOptions options;
+    private final StorageListener listener;
+    private final AnyFiles connections;
+    private final FileSystem files;
+    private final ArtifactStore artifacts;
+    private @Nullable Scratch scratch;
+
+    /** Opens the artifact store, and tells nobody what goes through it. */
+    public Storage(StorageOptions options) {
+        this(options, StorageListener.NONE);
+    }
+
+    /**
+     * Opens the artifact store.
+     *
+     * @throws FlowCutException of type Config when its URI is of no known kind, of type Storage when it cannot be used
+     */
+    public Storage(StorageOptions options, StorageListener listener) {
+        this(options, listener, UnaryOperator.identity());
+    }
+
+    /** @param around stands between callers and the files, as tests of failures do */
+    public Storage(StorageOptions options, StorageListener listener, UnaryOperator<FileSystem> around) {
+        this.options = options;
+        this.listener = listener;
+        connections = new AnyFiles(options, listener, S3Sizes.STANDARD);
+        files = around.apply(connections);
+        Location root;
+        try {
+            root = Location.of(options.uri());
+        } catch (FlowCutException e) {
+            throw new FlowCutException(
+                    ErrorType.CONFIG,
+                    "storage.uri: " + Redaction.of(options.uri())
+                            + " is not allowed; allowed: a folder, a file: URI, or s3://bucket/prefix",
+                    e);
+        }
+        try {
+            connections.check(root);
+        } catch (RuntimeException e) {
+            connections.close();
+            throw e;
+        }
+        artifacts = new ArtifactStore(
+                root.path().isPresent() ? around.apply(new DiskFiles(true)) : files, root, listener, options.scratch());
+    }
+
+    private Storage(ArtifactStore artifacts, Path scratch) {
+        options = new StorageOptions("", "", "", false, "", 0, scratch, 1L << 30, Set.of());
+        listener = StorageListener.NONE;
+        connections = new AnyFiles(options, listener, S3Sizes.STANDARD);
+        files = connections;
+        this.artifacts = artifacts;
+    }
+
+    /** Files of this machine beside an artifact store that is open already. */
+    public static Storage local(ArtifactStore artifacts) {
+        return new Storage(artifacts, WorkFolder.parent().resolve("flowcut-scratch"));
+    }
+
+    /** What steps made. */
+    public ArtifactStore artifacts() {
+        return artifacts;
+    }
+
+    /** Inputs and outputs, wherever they lie. */
+    public FileSystem files() {
+        return files;
+    }
+
+    /**
+     * Makes an output folder where it is missing, and finds out quickly whether its bucket can be reached.
+     *
+     * @throws FlowCutException of type Storage that says why not
+     */
+    public void check(Location folder) {
+        connections.check(folder);
+    }
+
+    /** Codecs whose videos this process reads beside the usual ones. */
+    public Set<String> extraCodecs() {
+        return options.extraCodecs();
+    }
+
+    /** The folder for what can be made again. */
+    public synchronized Scratch scratch() {
+        if (scratch == null) {
+            scratch = new Scratch(options.scratch(), options.scratchLimit(), listener);
+        }
+        return scratch;
+    }
+
+    /** Closes connections. */
+    @Override
+    public void close() {
+        connections.close();
+    }
+}

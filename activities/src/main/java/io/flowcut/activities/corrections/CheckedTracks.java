@@ -1,0 +1,435 @@
+package io.flowcut.activities.corrections;
+
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.corrections.CorrectionFile.Video;
+import io.flowcut.activities.corrections.Corrections.CheckedTrack;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.output.Coverage;
+import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoResult;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The corrections of an output folder, a file in {@code checked/} for each video that has any. They belong to the content of a video: the
+ * file is named after the id that the video had, but the digest in it says where it applies. A file that fits no video stays as it is.
+ * Copies share a file; parts of one video have one each, and see each other's as {@link SharedCorrections} says. Not thread-safe.
+ */
+public final class CheckedTracks {
+    private static final String ENDING = ".json";
+    private static final int DIGEST_DIGITS = 8;
+
+    private final FileSystem files;
+    private final Location folder;
+    private final ArtifactStore store;
+    private final ArtifactRef found;
+    private final LabelledParts parts;
+    /** By the name of their file without its ending. */
+    private final Map<String, Stored> stored = new TreeMap<>();
+
+    private final Map<String, List<String>> byDigest = new HashMap<>();
+    /** In the order of writing: a track that moves to another file is in that one before it leaves its own. */
+    private final Map<String, CorrectionFile> unwritten = new LinkedHashMap<>();
+
+    /** By the id of the video. Writing an output needs its corrected tracks twice, for the masks and for the label files. */
+    private final Map<String, Applied> applied = new HashMap<>();
+
+    private final Set<String> appliedDigests = new HashSet<>();
+    private final Set<String> appliedClasses = new HashSet<>();
+    private @Nullable Function<VideoResult, Optional<VideoResult>> standIn;
+    private ClassList classes;
+    private ClassList writtenClasses;
+
+    /** What is held in memory of a file. */
+    private record Stored(Video video, Instant modified, Set<String> classes) {}
+
+    /**
+     * A video before and after its corrections.
+     *
+     * @param tracks the numbers of the checked ones
+     */
+    private record Applied(
+            VideoResult found, MatchingConfig matching, VideoResult result, Set<Integer> tracks, Set<String> classes) {}
+
+    /**
+     * @param output URI of the output folder, or of where a run stages its outputs
+     * @param found the outcomes of its videos
+     */
+    public CheckedTracks(FileSystem files, String output, ArtifactStore store, ArtifactRef found) {
+        this.files = files;
+        this.store = store;
+        this.found = found;
+        parts = new LabelledParts(store, new Outcomes(store).labelled(found));
+        folder = folder(output);
+        List<FileSystem.Entry> entries = new ArrayList<>();
+        files.list(folder, entries::add);
+        Map<String, Video> labelled = null;
+        for (FileSystem.Entry entry : entries) {
+            String name = name(entry).orElse(null);
+            if (name == null) {
+                continue;
+            }
+            CorrectionFile content = read(name);
+            Video video = content.video();
+            if (video == null) {
+                // The run.json beside an earlier format still says which video had this id.
+                labelled = labelled == null ? labelledVideos() : labelled;
+                put(name, labelled.getOrDefault(name, Video.UNKNOWN), content.corrections());
+            } else {
+                note(name, video, entry.modified(), content.tracks());
+            }
+        }
+        classes = entries.isEmpty()
+                ? ClassList.NONE
+                : ClassList.read(files, folder).orElse(ClassList.NONE);
+        writtenClasses = classes;
+    }
+
+    /** The name of a file of corrections without its ending; empty for other files. */
+    private static Optional<String> name(FileSystem.Entry entry) {
+        // macOS puts a file of its own beside each, with "._" before the name.
+        return Optional.of(entry.location().name())
+                .filter(file -> file.endsWith(ENDING) && !file.equals(ClassList.FILE) && !file.startsWith("."))
+                .map(file -> file.substring(0, file.length() - ENDING.length()));
+    }
+
+    /** Whether an output folder has corrections of one of its videos. */
+    public static boolean correctsAny(FileSystem files, Location output, List<SourceVideo> videos) {
+        Set<String> ids = videos.stream().map(SourceVideo::videoId).collect(Collectors.toSet());
+        Set<String> digests = videos.stream().map(SourceVideo::digest).collect(Collectors.toSet());
+        List<FileSystem.Entry> entries = new ArrayList<>();
+        files.list(output.resolve(OutputNames.CHECKED), entries::add);
+        return entries.stream()
+                .anyMatch(entry -> name(entry)
+                        .flatMap(name -> CorrectionFile.read(files, entry.location())
+                                .filter(file -> !file.tracks().isEmpty()
+                                        || !file.removed().isEmpty())
+                                .filter(file -> file.video() == null
+                                        ? ids.contains(name)
+                                        : digests.contains(file.video().digest())))
+                        .isPresent());
+    }
+
+    private static Location folder(String output) {
+        return Location.of(RunManifest.published(output)).resolve(OutputNames.CHECKED);
+    }
+
+    private Map<String, Video> labelledVideos() {
+        return LabelRun.find(files, folder.parent()).stream()
+                .flatMap(run -> run.videos().stream())
+                .collect(Collectors.toMap(SourceVideo::videoId, video -> new Video(video.digest(), video.uri())));
+    }
+
+    private void note(String name, Video video, Instant modified, List<CheckedTrack> tracks) {
+        Set<String> used = tracks.stream().map(CheckedTrack::category).collect(Collectors.toSet());
+        Stored before = stored.put(name, new Stored(video, modified, used));
+        if (before == null || !before.video().digest().equals(video.digest())) {
+            byDigest.computeIfAbsent(video.digest(), digest -> new ArrayList<>())
+                    .add(name);
+        }
+    }
+
+    private CorrectionFile read(String name) {
+        Location file = folder.resolve(name + ENDING);
+        return Optional.ofNullable(unwritten.get(name))
+                .or(() -> CorrectionFile.read(files, file))
+                .orElseThrow(() -> FlowCutException.badInput(file.toString(), "missing"));
+    }
+
+    private List<String> files(VideoInfo video) {
+        return byDigest.getOrDefault(video.digest(), List.of());
+    }
+
+    /** The names of a video's file: its id, or a longer one where the file of another video has that. */
+    private static List<String> names(VideoInfo video) {
+        String id = video.source().videoId();
+        return List.of(id, id + "." + video.digest().substring(0, DIGEST_DIGITS));
+    }
+
+    private Optional<String> named(VideoInfo video) {
+        return names(video).stream().filter(files(video)::contains).findFirst();
+    }
+
+    /** The file that a video's edits go to: its own, that of a copy, or that of its earlier id unless other parts may have had that id. */
+    private Optional<String> own(VideoInfo video) {
+        return named(video).or(() -> {
+            List<VideoInfo> copies = parts.copiesOf(video);
+            boolean alone = copies.size() == parts.of(video).size();
+            return copies.stream()
+                    .flatMap(copy -> named(copy).stream())
+                    .min(Comparator.naturalOrder())
+                    .or(() -> files(video).stream().filter(name -> alone).min(Comparator.naturalOrder()));
+        });
+    }
+
+    /** The part of a video that a file is named after; empty where that is labelled no more. */
+    private Optional<VideoInfo> owner(String file, VideoInfo video) {
+        return parts.of(video).stream()
+                .filter(part -> named(part).equals(Optional.of(file)))
+                .findFirst();
+    }
+
+    private SharedCorrections shared(VideoInfo video) {
+        if (!has(video)) {
+            return new SharedCorrections(Optional.empty(), Map.of(), (file, masks) -> false);
+        }
+        Optional<String> own = own(video);
+        Set<String> names = new HashSet<>(files(video));
+        own.ifPresent(names::remove);
+        if (!names.isEmpty()) {
+            // Earlier releases corrected copies one by one.
+            parts.copiesOf(video).forEach(copy -> named(copy).ifPresent(names::remove));
+        }
+        Map<String, Corrections> others = new TreeMap<>();
+        names.forEach(name -> others.put(name, read(name).corrections()));
+        return new SharedCorrections(
+                own.map(name -> read(name).corrections()),
+                others,
+                (file, masks) -> parts.coverage(video).meets(masks)
+                        // A track that no part would show is not lost from sight.
+                        || (owner(file, video).isEmpty()
+                                && parts.of(video).stream()
+                                        .noneMatch(part -> parts.coverage(part).meets(masks))));
+    }
+
+    /** The corrections of a video, which may be none. */
+    public Corrections of(VideoInfo video) {
+        return shared(video).all();
+    }
+
+    /** The numbers of those checked tracks of a video that people made in another of its parts. */
+    public Set<Integer> ofOtherParts(VideoInfo video) {
+        return shared(video).numbersOf(file -> owner(file, video).isPresent());
+    }
+
+    /** Whether a video has corrections. */
+    public boolean has(VideoInfo video) {
+        return !files(video).isEmpty();
+    }
+
+    /** Whether {@link #applyQuickly} found the present corrections of a video at some time. */
+    public boolean wereFoundQuickly(VideoInfo video, Instant time) {
+        String id = video.source().videoId();
+        return files(video).equals(List.of(id))
+                && Objects.requireNonNull(stored.get(id)).modified().isBefore(time);
+    }
+
+    /**
+     * Takes corrections that are not written yet.
+     *
+     * @param edited for each video, what was made of its present corrections; no two are copies
+     */
+    public void put(Map<VideoInfo, Corrections> edited) {
+        Map<VideoInfo, SharedCorrections> before = new HashMap<>();
+        edited.keySet().forEach(video -> before.put(video, shared(video)));
+        edited.forEach((video, corrections) -> {
+            Set<Integer> edges = Stream.of(
+                            video.labelled().first(), video.labelled().end())
+                    .filter(edge -> edge > 0 && edge < video.frames())
+                    .collect(Collectors.toSet());
+            List<String> names = names(video);
+            put(
+                    own(video).orElse(names.get(stored.containsKey(names.get(0)) ? 1 : 0)),
+                    Video.of(video),
+                    Objects.requireNonNull(before.get(video)).ownOf(corrections, edges));
+        });
+        before.forEach((video, shared) -> {
+            for (String file : shared.otherFiles()) {
+                Corrections now = read(file).corrections();
+                Optional<Coverage> part = owner(file, video).map(parts::coverage);
+                Corrections after = shared.otherOf(
+                        file,
+                        now,
+                        Objects.requireNonNull(edited.get(video)),
+                        masks -> part.map(one -> one.meets(masks)).orElse(true));
+                if (!after.equals(now)) {
+                    put(file, Objects.requireNonNull(stored.get(file)).video(), after);
+                }
+            }
+        });
+    }
+
+    private void put(String name, Video video, Corrections corrections) {
+        applied.clear();
+        unwritten.put(name, new CorrectionFile(video, corrections));
+        note(name, video, Instant.MAX, corrections.tracks());
+    }
+
+    /**
+     * Takes the label list of a task, which is not written yet.
+     *
+     * @return whether that changes the classes
+     */
+    public boolean putClasses(List<String> labels) {
+        List<String> before = classes();
+        classes = classes.following(labels);
+        return !classes().equals(before);
+    }
+
+    /** Writes what was put, and files of an earlier format with the digest of their video: the next run.json cannot tell it. */
+    public void write() {
+        if (!classes.equals(writtenClasses)) {
+            writtenClasses = classes;
+            classes.write(files, folder);
+        }
+        unwritten.forEach((name, content) -> content.write(files, folder.resolve(name + ENDING)));
+        unwritten.clear();
+    }
+
+    /** All classes in the order of their numbers; those that no label list had come last, in alphabetical order. */
+    public List<String> classes() {
+        return classes.and(used()).classes();
+    }
+
+    /** The classes of a run that names tracks: the user's list, then others that people gave tracks, and last "object" if a track may lack one. */
+    public List<String> classesAfter(List<String> listed, boolean keepsUnnamed) {
+        Set<String> used = used();
+        boolean unnamed = used.remove(Corrections.OBJECT) || keepsUnnamed;
+        return new ClassList(listed)
+                .and(used)
+                .and(unnamed ? ClassList.NONE.classes() : List.of())
+                .classes();
+    }
+
+    private Set<String> used() {
+        Set<String> used = new TreeSet<>(appliedClasses);
+        stored.values().forEach(file -> used.addAll(file.classes()));
+        return used;
+    }
+
+    /**
+     * A video with the corrections that lie under its id, if they are its own. It costs one call however many videos are corrected, and misses
+     * those of a video that was renamed.
+     *
+     * @param output as for the constructor
+     */
+    public static VideoResult applyQuickly(
+            FileSystem files, String output, VideoResult video, MatchingConfig matching, ArtifactStore store) {
+        VideoInfo info = video.info();
+        return CorrectionFile.read(files, folder(output).resolve(info.source().videoId() + ENDING))
+                .filter(file -> file.video() != null && file.video().digest().equals(info.digest()))
+                .map(file -> apply(file.corrections(), video, matching, store))
+                .orElse(video);
+    }
+
+    /** A video with its checked tracks, and training segments of all tracks; the same where nothing was corrected. */
+    public VideoResult apply(VideoResult video, MatchingConfig matching) {
+        return has(video.info()) ? applied(video, matching).result() : video;
+    }
+
+    private Applied applied(VideoResult video, MatchingConfig matching) {
+        String id = video.info().source().videoId();
+        Applied known = applied.get(id);
+        if (known == null || !known.found().equals(video) || !known.matching().equals(matching)) {
+            Corrections corrections = of(video.info());
+            known = new Applied(
+                    video,
+                    matching,
+                    apply(corrections, video, matching, store),
+                    corrections.tracks().stream().map(one -> one.track().id()).collect(Collectors.toSet()),
+                    corrections.tracks().stream().map(CheckedTrack::category).collect(Collectors.toSet()));
+            applied.put(id, known);
+        }
+        return known;
+    }
+
+    private static VideoResult apply(
+            Corrections corrections, VideoResult video, MatchingConfig matching, ArtifactStore store) {
+        VideoInfo info = video.info();
+        String id = info.source().videoId();
+        if (!corrections.fit(info)) {
+            throw FlowCutException.badInput(
+                    OutputNames.CHECKED, "the corrections of " + id + " have masks that are not of its size or length");
+        }
+        List<Track> tracks = corrections.apply(VideoTracks.read(store, video).tracks());
+        return VideoTracks.replace(store, video, tracks, matching, video.naming());
+    }
+
+    /**
+     * The outcomes with the checked tracks in them. A review may save further edits meanwhile, so {@link #classes} and {@link #isChecked} go by
+     * what was read here.
+     */
+    public ArtifactRef applyToAll(MatchingConfig matching) {
+        if (stored.isEmpty() && standIn == null) {
+            return found;
+        }
+        Outcomes outcomes = new Outcomes(store);
+        outcomes.labelled(found).forEach(this::recognise);
+        return outcomes.replace(found, video -> {
+            Optional<VideoResult> other = standIn == null ? Optional.empty() : standIn.apply(video);
+            appliedDigests.add(video.info().digest());
+            if (other.isPresent() || !has(video.info())) {
+                return other;
+            }
+            Applied corrected = applied(video, matching);
+            appliedClasses.addAll(corrected.classes());
+            return Optional.of(corrected.result());
+        });
+    }
+
+    /** Makes {@link #applyToAll} take what a function gives for a video in place of applying its corrections. */
+    public void standIn(Function<VideoResult, Optional<VideoResult>> results) {
+        standIn = results;
+    }
+
+    /** Whether a track that {@link #applyToAll} gave a video is a checked one. */
+    public boolean isChecked(VideoInfo video, int track) {
+        Applied corrected = applied.get(video.source().videoId());
+        return corrected != null && corrected.tracks().contains(track);
+    }
+
+    /** A file whose video nothing tells, as one of an earlier format that was copied here, is known by the tracks that it was made on. */
+    private void recognise(VideoResult video) {
+        String id = video.info().source().videoId();
+        Stored file = stored.get(id);
+        if (file != null && file.video().equals(Video.UNKNOWN) && !has(video.info())) {
+            Corrections corrections = read(id).corrections();
+            if (corrections.fit(video.info())
+                    && corrections.wereMadeOn(VideoTracks.read(store, video).tracks())) {
+                put(id, Video.of(video.info()), corrections);
+            }
+        }
+    }
+
+    /** A warning for each file that {@link #applyToAll} had no video for. */
+    public List<String> unapplied() {
+        List<String> warnings = new ArrayList<>();
+        stored.forEach((name, file) -> {
+            if (!appliedDigests.contains(file.video().digest())) {
+                String cause = file.video().equals(Video.UNKNOWN)
+                        ? "nothing tells which video they were made on; import their CVAT file again"
+                        : "no labelled video has the content that "
+                                + file.video().uri() + " had";
+                warnings.add(OutputNames.CHECKED + "/" + name + ENDING + ": the corrections are kept but not applied: "
+                        + cause);
+            }
+        });
+        return warnings;
+    }
+}

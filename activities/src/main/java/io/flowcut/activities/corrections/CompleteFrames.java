@@ -1,0 +1,117 @@
+package io.flowcut.activities.corrections;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.output.Coverage;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.VideoInfo;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The frames in which a person says that no object is missing. That holds for the content of a video and for what the person saw of it, so a
+ * labelling of another region or at another rate does not inherit it. The files lie in {@code checked/} with an ending of their own, which
+ * older workers pass over. Not thread-safe.
+ */
+public final class CompleteFrames {
+    private static final Logger log = LoggerFactory.getLogger(CompleteFrames.class);
+    private static final String ENDING = ".complete";
+    private static final int DIGITS = 24;
+
+    private final FileSystem files;
+    private final Location folder;
+    private final ArtifactStore store;
+    private final Map<String, List<FrameRange>> byFile = new HashMap<>();
+
+    /** @param video its id at the time, for people to read */
+    private record Stored(String video, List<FrameRange> frames) {}
+
+    public CompleteFrames(FileSystem files, Location output, ArtifactStore store) {
+        this.files = files;
+        this.store = store;
+        folder = output.resolve(OutputNames.CHECKED);
+        files.list(folder, entry -> {
+            Location file = entry.location();
+            if (file.name().endsWith(ENDING) && !file.name().startsWith(".")) {
+                files.read(file).ifPresent(content -> byFile.put(file.name(), read(file, content)));
+            }
+        });
+    }
+
+    private static List<FrameRange> read(Location file, byte[] content) {
+        try {
+            return Json.COMPACT
+                    .readerFor(Stored.class)
+                    .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                    .<Stored>readValue(content)
+                    .frames();
+        } catch (IOException e) {
+            // A run reads this after its labels are in place, when it is too late to refuse it.
+            log.warn("{}: is damaged, so its frames do not count as complete", file);
+            return List.of();
+        }
+    }
+
+    /** Ascending, and no two touch. */
+    public List<FrameRange> of(VideoInfo video) {
+        LabelledFrames labelled = video.labelled();
+        List<FrameRange> all = byFile.isEmpty() ? List.of() : byFile.getOrDefault(name(video), List.of());
+        return all.stream()
+                .filter(range -> range.first() < labelled.end() && labelled.first() < range.end())
+                .map(range -> new FrameRange(
+                        Math.max(range.first(), labelled.first()), Math.min(range.end(), labelled.end())))
+                .toList();
+    }
+
+    /** Stores the complete frames of a video. Those beyond its labelled range belong to other parts of it, and stay. */
+    public void put(VideoInfo video, List<FrameRange> frames) {
+        if (frames.equals(of(video))) {
+            return;
+        }
+        String name = name(video);
+        FrameRange own =
+                new FrameRange(video.labelled().first(), video.labelled().end());
+        List<FrameRange> all = marked(byFile.getOrDefault(name, List.of()), own, false);
+        for (FrameRange range : frames) {
+            all = marked(all, range, true);
+        }
+        Stored stored = new Stored(video.source().videoId(), all);
+        files.write(folder.resolve(name), out -> out.write(Json.line(stored)));
+        byFile.put(name, all);
+    }
+
+    /** Ranges with one more, or without the frames of one. */
+    static List<FrameRange> marked(List<FrameRange> ranges, FrameRange range, boolean complete) {
+        BitSet frames = new BitSet();
+        ranges.forEach(one -> frames.set(one.first(), one.end()));
+        frames.set(range.first(), range.end(), complete);
+        List<FrameRange> runs = new ArrayList<>();
+        for (int first = frames.nextSetBit(0); first >= 0; first = frames.nextSetBit(frames.nextClearBit(first))) {
+            runs.add(new FrameRange(first, frames.nextClearBit(first)));
+        }
+        return runs;
+    }
+
+    private String name(VideoInfo video) {
+        Coverage seen = Coverage.of(video, store);
+        LabelledFrames frames = seen.frames();
+        boolean every = frames.count() == frames.end() - frames.first();
+        Sha256 digest = new Sha256()
+                .text(video.digest())
+                .text(every ? "" : Json.text(frames))
+                .text(seen.ignored() == null ? "" : seen.ignored().compressed());
+        return digest.hex().substring(0, DIGITS) + ENDING;
+    }
+}

@@ -1,0 +1,258 @@
+package io.flowcut.activities.corrections;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import io.flowcut.activities.corrections.Corrections.CheckedTrack;
+import io.flowcut.activities.corrections.CvatMatching.Match;
+import io.flowcut.activities.formats.export.CvatExport;
+import io.flowcut.activities.formats.labels.CvatFile;
+import io.flowcut.activities.formats.labels.CvatFrames;
+import io.flowcut.activities.formats.labels.CvatTask;
+import io.flowcut.activities.formats.labels.CvatTask.CvatTrack;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Finds out what a person changed in tracks that {@link CvatExport} wrote. */
+public final class CvatImport {
+    /** What review calls tracks that a person should look at. */
+    public static final String CHECK = ClassNames.CHECK;
+
+    /** From this mean IoU on, the tracks of a task are labels of the same video as the present ones. */
+    public static final double SAME_VIDEO = 0.5;
+
+    private final Path path;
+    private final CvatFile file;
+    private final boolean classes;
+    private final boolean approve;
+
+    /** Whether the tracks have names, so that an export had them as labels. */
+    private final boolean named;
+
+    private final boolean overwrite;
+
+    /**
+     * Reads a file.
+     *
+     * @param classes whether the labels of tracks are kept
+     * @param approve whether tracks that were left as they are count as checked
+     * @throws FlowCutException of type BadInput that names the place when it cannot be understood
+     */
+    public CvatImport(Path path, boolean classes, boolean approve) {
+        this(path, CvatFile.read(path), classes, approve, false, false);
+    }
+
+    private CvatImport(Path path, CvatFile file, boolean classes, boolean approve, boolean named, boolean overwrite) {
+        this.path = path;
+        this.file = file;
+        this.classes = classes;
+        this.approve = approve;
+        this.named = named;
+        this.overwrite = overwrite;
+    }
+
+    /** The same for tracks that have names: a label that differs from a track's name is a person's, and is always kept. */
+    public CvatImport ofNamedTracks() {
+        return new CvatImport(path, file, classes, approve, true, overwrite);
+    }
+
+    /** The same, where the file also takes back corrections that were made after its export. */
+    public CvatImport overwriting() {
+        return new CvatImport(path, file, classes, approve, named, true);
+    }
+
+    /** The labels of its tracks that are classes, and are not kept. */
+    public List<String> droppedLabels() {
+        return tasks().stream()
+                .filter(task -> !classes && !named)
+                .flatMap(task -> task.tracks().stream())
+                .map(track -> category(track.label()))
+                .filter(label -> !label.equals(Corrections.OBJECT))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * What came of a task.
+     *
+     * @param corrections empty when nothing was changed
+     * @param outdated untouched tracks of earlier labels of the video, which were left out
+     * @param kept tracks with corrections that are newer than the file, or of another part of the video, which stay
+     * @param deletedChecked the numbers of the deleted tracks that people had checked
+     */
+    public record Result(
+            Optional<Corrections> corrections,
+            int corrected,
+            int added,
+            int deleted,
+            int outdated,
+            int kept,
+            List<Integer> deletedChecked) {}
+
+    /** The classes of the file in the order of its label list; none where labels are not kept. */
+    public List<String> classes() {
+        return file.labels().stream()
+                .filter(label -> classes && !label.equals(CHECK))
+                .toList();
+    }
+
+    /** The tasks of the file: one, or those of a project. */
+    public List<CvatTask> tasks() {
+        return file.tasks();
+    }
+
+    /** What of the file cannot be labels, a line for each. */
+    public List<String> unread() {
+        return file.unread().stream().map(line -> path + ": " + line).toList();
+    }
+
+    /**
+     * How sure it is by its tracks that a task shows a video.
+     *
+     * @param video as it was found, without corrections
+     * @return above 1 for an export of these tracks, from {@link #SAME_VIDEO} on for one of other labels of the video; 0 where nothing tells
+     */
+    public double evidence(CvatTask task, VideoTracks video, Corrections earlier) {
+        if (!task.hasShapeOf(video) || task.frames(video).last() >= video.frames()) {
+            return 0;
+        }
+        KnownTracks known = new KnownTracks(video, earlier);
+        CvatTask scaled = task.at(video);
+        return (known.areIn(scaled) ? 1 : 0) + known.agreement(scaled).orElse(0);
+    }
+
+    /**
+     * Compares a task with the present tracks of a video.
+     *
+     * @param video as it was found, without corrections
+     * @param ofOtherParts the numbers of the earlier checked tracks that were made in another part of the video
+     * @param sure whether the user says that the task belongs to this video, whatever its polygons
+     * @throws FlowCutException of type BadInput when the task is of another video
+     */
+    public Result compare(
+            CvatTask given, VideoTracks video, Corrections earlier, Set<Integer> ofOtherParts, boolean sure) {
+        requireSameVideo(given, video);
+        CvatTask task = given.at(video);
+        KnownTracks known = new KnownTracks(video, earlier);
+        boolean foreign = known.areForeignTo(task);
+        // A name does not tell: cameras reuse theirs.
+        if (foreign && !sure && !(task.exported() && known.agreement(task).orElse(0) >= SAME_VIDEO)) {
+            throw badInput(
+                    path.toString(),
+                    "has none of the polygons that export writes of " + video.videoId()
+                            + " today; if it belongs there all the same, say --video " + video.videoId());
+        }
+        Set<Integer> checked =
+                earlier.tracks().stream().map(one -> one.track().id()).collect(Collectors.toSet());
+        CvatMatching matching =
+                new CvatMatching(task, video, known, new CvatMatching.Later(checked, ofOtherParts, overwrite));
+        List<CvatObject> all = matching.objects();
+        List<CvatObject> objects = all.stream()
+                .filter(object -> !(foreign && task.exported() && object.looksUntouched())
+                        // Of earlier tracks, it is not known which labels were the model's.
+                        || approve
+                        || (!named
+                                && !category(Optional.of(object.label()), Optional.empty())
+                                        .equals(Corrections.OBJECT)))
+                .toList();
+        List<Match> matches = matching.process(objects, foreign);
+        return corrections(matches, known, earlier, all.size() - objects.size(), matching.kept());
+    }
+
+    private Result corrections(List<Match> matches, KnownTracks known, Corrections earlier, int outdated, int kept) {
+        Map<Integer, CheckedTrack> checkedBefore = earlier.tracks().stream()
+                .collect(Collectors.toMap(checked -> checked.track().id(), checked -> checked));
+        List<CheckedTrack> checked = new ArrayList<>();
+        List<List<TrackMask>> removed = new ArrayList<>(earlier.removed());
+        Set<String> left = new HashSet<>();
+        Set<Integer> ids = new HashSet<>(known.tracks().keySet());
+        int corrected = 0;
+        int added = 0;
+        int deleted = 0;
+        List<Integer> deletedChecked = new ArrayList<>();
+        for (Match match : matches) {
+            Optional<Track> before = match.before();
+            Optional<CheckedTrack> earlierCheck =
+                    before.flatMap(track -> Optional.ofNullable(checkedBefore.get(track.id())));
+            String category = category(match.label(), earlierCheck);
+            boolean same = before.filter(track -> Pieces.areEqual(track.masks(), match.masks()))
+                    .isPresent();
+            boolean renamed = !category.equals(Corrections.OBJECT)
+                    && before.filter(track -> track.className().equals(category))
+                            .isEmpty();
+            boolean approved = match.label().isPresent() && (approve || renamed);
+            // Exports put all on layer 0.
+            Map<Integer, Integer> layers = match.layers().isEmpty()
+                    ? earlierCheck.map(CheckedTrack::layers).orElse(Map.of())
+                    : match.layers();
+            if (same && earlierCheck.isEmpty() && !approved && layers.isEmpty()) {
+                left.add(Corrections.digest(before.orElseThrow().masks()));
+                continue;
+            }
+            if (!same) {
+                before.ifPresent(track -> removed.add(track.masks()));
+            }
+            if (match.masks().isEmpty()) {
+                deleted += before.isPresent() ? 1 : 0;
+                earlierCheck.ifPresent(one -> deletedChecked.add(one.track().id()));
+                continue;
+            }
+            int id = before.map(Track::id).orElseGet(() -> Corrections.free(ids));
+            CheckedTrack now = CheckedTrack.of(id, match.masks(), category, layers);
+            checked.add(now);
+            added += before.isEmpty() ? 1 : 0;
+            corrected += before.isPresent() && earlierCheck.filter(now::equals).isEmpty() ? 1 : 0;
+        }
+        Optional<Corrections> changed = corrected + added + deleted == 0
+                ? Optional.empty()
+                : Optional.of(new Corrections(checked, removed, left));
+        return new Result(changed, corrected, added, deleted, outdated, kept, deletedChecked);
+    }
+
+    private void requireSameVideo(CvatTask task, VideoTracks video) {
+        CvatFrames frames = task.frames(video);
+        if (frames.last() >= video.frames()) {
+            boolean whole = frames.first() == 0 && frames.step() == 1;
+            throw other(video, whole ? frames.count() + " frames" : "a frame " + frames.last(), video.frames() + "");
+        }
+        if (!task.hasShapeOf(video)) {
+            throw other(video, task.width() + "x" + task.height() + " pixels", video.width() + "x" + video.height());
+        }
+        for (CvatTrack track : task.tracks()) {
+            track.shapes().forEach((frame, shape) -> {
+                if (frame >= video.frames() && !shape.outside()) {
+                    throw other(video, "a shape in frame " + frame, video.frames() + " frames from 0");
+                }
+            });
+        }
+    }
+
+    private FlowCutException other(VideoTracks video, String here, String there) {
+        return badInput(path.toString(), "has " + here + ", but " + video.videoId() + " has " + there);
+    }
+
+    private String category(Optional<String> label, Optional<CheckedTrack> earlier) {
+        String before = earlier.map(CheckedTrack::category).orElse(Corrections.OBJECT);
+        // Review puts "check" in the place of a track's name, and a file may be older than a name.
+        return label.filter(name -> (named || classes) && !name.equals(CHECK))
+                .filter(name -> !name.equals(Corrections.OBJECT)
+                        || overwrite
+                        || (classes && file.labels().contains(before)))
+                .orElse(before);
+    }
+
+    /** The class that a label stands for. */
+    static String category(String label) {
+        return label.equals(CHECK) ? Corrections.OBJECT : label;
+    }
+}

@@ -1,0 +1,243 @@
+package io.flowcut.activities.corrections;
+
+import io.flowcut.activities.formats.labels.CvatFrames;
+import io.flowcut.activities.formats.labels.CvatShape;
+import io.flowcut.activities.formats.labels.CvatTask;
+import io.flowcut.activities.formats.labels.CvatTask.CvatTrack;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.track.VideoTracks;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds out which objects of a task are which present tracks, and what of these the task leaves as it was. A task may be older than some
+ * corrections. It does not take them back by what nobody touched in it.
+ */
+final class CvatMatching {
+    private final CvatTask task;
+    private final VideoTracks video;
+    private final KnownTracks present;
+    private final CvatFrames frames;
+    private final Later later;
+    private int kept;
+
+    /**
+     * The present tracks that may be newer than the task, by their numbers.
+     *
+     * @param checked all that people checked
+     * @param ofOtherParts those of them that were made in another part of the video
+     * @param overwritten whether the task counts all the same
+     */
+    record Later(Set<Integer> checked, Set<Integer> ofOtherParts, boolean overwritten) {}
+
+    /** How many tracks have a shape in a frame, for the frames where any has. */
+    private final NavigableMap<Integer, Integer> shapes = new TreeMap<>();
+
+    private final Map<Integer, Track> unmatched;
+    private final IdentityHashMap<CvatObject, Track> matched = new IdentityHashMap<>();
+
+    CvatMatching(CvatTask task, VideoTracks video, KnownTracks present, Later later) {
+        this.task = task;
+        this.later = later;
+        this.video = video;
+        this.present = present;
+        frames = task.frames(video);
+        task.tracks().forEach(track -> track.shapes().keySet().forEach(frame -> shapes.merge(frame, 1, Integer::sum)));
+        unmatched = new TreeMap<>(present.tracks());
+    }
+
+    /**
+     * An object after the corrections.
+     *
+     * @param label its label in CVAT; empty where the task does not show it
+     * @param before the present track that it was
+     * @param masks by frame; none when it was deleted
+     * @param layers by frame, where it is not 0
+     */
+    record Match(
+            Optional<String> label,
+            Optional<Track> before,
+            NavigableMap<Integer, Rle> masks,
+            Map<Integer, Integer> layers) {}
+
+    /**
+     * The objects of the task. Tracks with one number are one object, as grouping means in CVAT's exports of instances, unless people gave them
+     * different classes: a rider and a horse stay two.
+     */
+    List<CvatObject> objects() {
+        Map<Object, List<CvatTrack>> groups = new LinkedHashMap<>();
+        for (CvatTrack track : task.tracks()) {
+            if (!track.shapes().isEmpty()) {
+                String category = CvatImport.category(track.label());
+                Object key = track.group() == 0 ? groups.size() : List.of(track.group(), category);
+                groups.computeIfAbsent(key, first -> new ArrayList<>()).add(track);
+            }
+        }
+        return groups.values().stream()
+                .map(group -> CvatObject.of(group, video, frames, present))
+                .toList();
+    }
+
+    /**
+     * Some objects of the task, and those present tracks that they lack. Called once.
+     *
+     * @param foreign whether the task was made of other labels of the video, so that its numbers say nothing, and nobody took away what it lacks
+     */
+    List<Match> process(List<CvatObject> objects, boolean foreign) {
+        // What was drawn has no number, and comes back with every further export of the task.
+        match(
+                objects,
+                object -> unmatched.values().stream().filter(track -> Pieces.areEqual(track.masks(), object.masks())));
+        if (foreign) {
+            match(objects, object -> unmatched.values().stream().filter(track -> isInPlaceOf(object, track)));
+        } else {
+            match(
+                    objects,
+                    object -> numbered(object).filter(track -> object.known().containsKey(track.id())));
+            // Who merges, splits or groups tracks in CVAT takes their number away, and corrections may give it to
+            // another track.
+            match(
+                    objects,
+                    object -> object.known().entrySet().stream()
+                            .sorted(Map.Entry.<Integer, Integer>comparingByValue()
+                                    .reversed())
+                            .flatMap(known -> Stream.ofNullable(unmatched.get(known.getKey()))));
+            match(
+                    objects,
+                    object -> numbered(object)
+                            .filter(track -> isInPlaceOf(object, track)
+                                    || (object.outdated().isEmpty()
+                                            && !later.ofOtherParts().contains(track.id()))));
+        }
+        List<Match> matches = new ArrayList<>();
+        // The task is known to be older, so that it lacks what was checked since without anybody deleting it.
+        Set<Integer> newer = new HashSet<>(later.overwritten() ? Set.of() : later.ofOtherParts());
+        for (CvatObject object : objects) {
+            Optional<Track> before = Optional.ofNullable(matched.get(object));
+            NavigableMap<Integer, Rle> now =
+                    before.map(track -> Pieces.byFrame(track.masks())).orElseGet(TreeMap::new);
+            NavigableMap<Integer, Rle> masks =
+                    before.map(track -> completed(object, track)).orElse(object.masks());
+            boolean whole = object.isUntouched() && present.isOutdated(object.masks());
+            if (!later.overwritten()
+                    && (whole || (before.isPresent() && !object.outdated().isEmpty()))) {
+                masks = whole ? now : masks;
+                for (int frame : object.outdated()) {
+                    masks.compute(frame, (same, old) -> now.get(frame));
+                }
+                newer.addAll(later.checked());
+                newer.addAll(whole ? object.known().keySet() : Set.of());
+                kept++;
+            }
+            matches.add(new Match(Optional.of(object.label()), before, masks, object.layers()));
+        }
+        // What cannot be read takes nothing away.
+        Set<Integer> unread = task.tracks().stream()
+                .filter(track -> track.shapes().isEmpty())
+                .map(CvatTrack::group)
+                .collect(Collectors.toSet());
+        for (Track track : unmatched.values()) {
+            boolean unseen = foreign
+                    || unread.contains(track.id())
+                    || track.masks().stream().allMatch(mask -> present.isHidden(track.id(), mask.frame()));
+            kept += !unseen && newer.contains(track.id()) ? 1 : 0;
+            NavigableMap<Integer, Rle> masks = unseen || newer.contains(track.id())
+                    ? Pieces.byFrame(track.masks())
+                    : completed(CvatObject.NOWHERE, track);
+            matches.add(new Match(Optional.empty(), Optional.of(track), masks, Map.of()));
+        }
+        return matches;
+    }
+
+    /** How many tracks {@link #process} left with corrections that the task does not have. */
+    int kept() {
+        return kept;
+    }
+
+    /** Gives each object that has no track yet the first of its candidates. */
+    private void match(List<CvatObject> objects, Function<CvatObject, Stream<Track>> candidates) {
+        for (CvatObject object : objects) {
+            if (!matched.containsKey(object)) {
+                candidates.apply(object).findFirst().ifPresent(track -> {
+                    matched.put(object, track);
+                    unmatched.remove(track.id());
+                });
+            }
+        }
+    }
+
+    private Stream<Track> numbered(CvatObject object) {
+        return Stream.ofNullable(unmatched.get(object.tracks().get(0).group()));
+    }
+
+    private static boolean isInPlaceOf(CvatObject object, Track track) {
+        Map<Integer, Rle> masks = Pieces.byFrame(track.masks());
+        return !Collections.disjoint(masks.keySet(), object.masks().keySet()) && Pieces.fit(object.masks(), masks);
+    }
+
+    /** The masks of an object, and those that it had in frames of which the task says nothing. */
+    private NavigableMap<Integer, Rle> completed(CvatObject object, Track before) {
+        NavigableMap<Integer, Rle> had = Pieces.byFrame(before.masks());
+        NavigableMap<Integer, Rle> completed = new TreeMap<>(object.masks());
+        had.forEach((frame, mask) -> {
+            boolean hidden = !object.tracks().isEmpty() && present.isHidden(before.id(), frame);
+            if (hidden || (frames.shows(frame) && isDeleted(frame, object, before.id(), had.keySet()))) {
+                completed.putIfAbsent(frame, mask);
+            }
+        });
+        had.forEach((frame, mask) -> {
+            if (!frames.shows(frame) && !isGone(frame, had, completed)) {
+                completed.putIfAbsent(frame, mask);
+            }
+        });
+        return completed;
+    }
+
+    /**
+     * Whether an object lacks a frame because the frame was deleted in CVAT. The export does not name such frames; it has no shapes on them,
+     * whereas a track otherwise goes on until an outside shape ends it. A track whose first frames were deleted begins late, as one does whose
+     * first keyframes a person removed; but then it counts as edited, and other tracks hardly begin late with it.
+     */
+    private boolean isDeleted(int frame, CvatObject object, int track, Set<Integer> had) {
+        List<Map.Entry<Integer, CvatShape>> last = object.before(frame).toList();
+        if (last.stream().anyMatch(shape -> shape.getKey() == frame)) {
+            return false;
+        }
+        if (last.stream().anyMatch(shape -> !shape.getValue().outside())) {
+            return true;
+        }
+        Map.Entry<Integer, Integer> next = shapes.ceilingEntry(frame);
+        boolean endedByAPerson = last.stream().anyMatch(shape -> had.contains(shape.getKey()));
+        return !endedByAPerson
+                && object.known().containsKey(track)
+                && next != null
+                && next.getKey() > frame
+                && object.masks().containsKey(next.getKey())
+                && (next.getValue() > 1 || object.tracks().stream().allMatch(CvatTrack::uploaded));
+    }
+
+    /** Whether a person took an object away on both sides of a frame that the task steps over. */
+    private boolean isGone(int frame, Map<Integer, Rle> had, Map<Integer, Rle> has) {
+        if (!frames.stepsOver(frame)) {
+            return false;
+        }
+        int earlier = frames.before(frame);
+        int later = earlier + frames.step();
+        return (had.containsKey(earlier) || had.containsKey(later))
+                && !has.containsKey(earlier)
+                && !has.containsKey(later);
+    }
+}

@@ -1,0 +1,166 @@
+package io.flowcut.activities.corrections;
+
+import io.flowcut.activities.corrections.KnownTracks.Known;
+import io.flowcut.activities.formats.labels.CvatFrames;
+import io.flowcut.activities.formats.labels.CvatShape;
+import io.flowcut.activities.formats.labels.CvatTask.CvatTrack;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.track.VideoTracks;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An object as a task of CVAT has it: a track, or all tracks of a group. A polygon that comes back as it went out stands for the mask that it
+ * was made of, and so do the frames between two such keyframes; every other shape is filled.
+ *
+ * @param tracks what it is made of
+ * @param masks by frame
+ * @param known how many untouched masks it has of each track, by the numbers of {@link Known}
+ * @param outdated the frames in which it has an untouched mask that a correction has replaced since
+ */
+record CvatObject(
+        List<CvatTrack> tracks, NavigableMap<Integer, Rle> masks, Map<Integer, Integer> known, Set<Integer> outdated) {
+    /** What a task does not show at all. */
+    static final CvatObject NOWHERE = new CvatObject(List.of(), new TreeMap<>(), Map.of(), Set.of());
+
+    private static final Comparator<TrackMask> BY_FRAME = Comparator.comparingInt(TrackMask::frame);
+
+    /**
+     * The object that some tracks are. They are parts, which add up, or pieces of a track that CVAT cut at the border of two jobs. Where both
+     * pieces show a frame, the one that a person corrected counts.
+     */
+    static CvatObject of(List<CvatTrack> group, VideoTracks video, CvatFrames frames, KnownTracks present) {
+        Map<Integer, Integer> known = new TreeMap<>();
+        Set<Rle> replaced = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<Rle> untouched = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<NavigableMap<Integer, Rle>> parts = new ArrayList<>();
+        for (CvatTrack track : group) {
+            NavigableMap<Integer, Rle> piece = new TreeMap<>();
+            read(track, video, frames, present, piece::put, (frame, mask) -> {
+                piece.put(frame, mask.mask());
+                untouched.add(mask.mask());
+                known.merge(mask.track(), 1, Integer::sum);
+                if (mask.track() < 0) {
+                    replaced.add(mask.mask());
+                }
+            });
+            piece.values().removeIf(mask -> mask.area() == 0);
+            BinaryOperator<Rle> corrected = (here, there) -> untouched.contains(here) == untouched.contains(there)
+                    ? union(here, there)
+                    : untouched.contains(here) ? there : here;
+            parts.stream()
+                    .filter(part -> Pieces.fit(part, piece))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            part -> piece.forEach((frame, mask) -> part.merge(frame, mask, corrected)),
+                            () -> parts.add(piece));
+        }
+        NavigableMap<Integer, Rle> masks = new TreeMap<>();
+        parts.forEach(part -> part.forEach((frame, mask) -> masks.merge(frame, mask, CvatObject::union)));
+        Set<Integer> outdated = masks.keySet().stream()
+                .filter(frame -> replaced.contains(masks.get(frame)))
+                .collect(Collectors.toSet());
+        return new CvatObject(group, masks, known, outdated);
+    }
+
+    private static Rle union(Rle one, Rle other) {
+        return one.equals(other) ? one : Rle.merge(List.of(one, other), false);
+    }
+
+    /** Tells of the mask of a track in each frame: one that was drawn, or one that nobody touched. */
+    private static void read(
+            CvatTrack track,
+            VideoTracks video,
+            CvatFrames frames,
+            KnownTracks present,
+            BiConsumer<Integer, Rle> drawn,
+            BiConsumer<Integer, Known> untouched) {
+        NavigableMap<Integer, CvatShape> shapes = track.shapes();
+        NavigableMap<Integer, Optional<Known>> keyframes = new TreeMap<>();
+        shapes.forEach((frame, shape) -> {
+            if (shape.keyframe() || frame.equals(shapes.firstKey())) {
+                keyframes.put(frame, shape.outside() ? Optional.empty() : present.find(frame, shape));
+            }
+        });
+        keyframes.forEach((frame, here) -> {
+            Map.Entry<Integer, Optional<Known>> next = keyframes.higherEntry(frame);
+            int end = next == null ? Math.max((int) frames.last(), shapes.lastKey()) + 1 : next.getKey();
+            NavigableMap<Integer, CvatShape> span = shapes.subMap(frame, true, end, false);
+            boolean goesOn = next != null && next.getValue().map(Known::track).equals(here.map(Known::track));
+            boolean ends =
+                    next == null || Objects.requireNonNull(shapes.get(end)).outside();
+            // A keyframe goes with a deleted frame, and CVAT repeats the one before it.
+            boolean lostKeyframe = ends && span.size() > 1 && span.size() < Math.floorDiv(end - frame, frames.step());
+            if (here.isPresent() && (goesOn || lostKeyframe)) {
+                int id = here.get().track();
+                List<TrackMask> all = present.masks(here.get());
+                int first = Collections.binarySearch(
+                        all, new TrackMask(frame, here.get().mask(), 0), BY_FRAME);
+                all.subList(first, all.size()).stream()
+                        .takeWhile(mask -> mask.frame() < end)
+                        .forEach(mask -> untouched.accept(mask.frame(), new Known(id, mask.mask())));
+                return;
+            }
+            span.forEach((at, shape) -> {
+                if (at.equals(frame) && here.isPresent()) {
+                    untouched.accept(frame, here.get());
+                } else if (!shape.outside()) {
+                    drawn.accept(at, shape.area().mask(video.width(), video.height()));
+                }
+            });
+        });
+    }
+
+    /** Whether nobody changed a shape of it, nor merged or split it. */
+    boolean isUntouched() {
+        return tracks.get(0).group() > 0
+                && known.values().stream().mapToInt(Integer::intValue).sum() >= masks.size();
+    }
+
+    /** Its class, as far as a person gave one; they all agree. */
+    String label() {
+        return tracks.get(0).label();
+    }
+
+    /** Its layer in the frames where that is not 0; of parts, that of the one in front. */
+    Map<Integer, Integer> layers() {
+        Map<Integer, Integer> layers = new TreeMap<>();
+        for (int frame : masks.keySet()) {
+            before(frame)
+                    .filter(shape -> !shape.getValue().outside())
+                    .mapToInt(shape -> shape.getValue().layer())
+                    .max()
+                    .ifPresent(layer -> layers.put(frame, layer));
+        }
+        layers.values().removeIf(layer -> layer == 0);
+        return layers;
+    }
+
+    /** The last shape of each of its tracks up to a frame. */
+    Stream<Map.Entry<Integer, CvatShape>> before(int frame) {
+        return tracks.stream().flatMap(track -> Stream.ofNullable(track.shapes().floorEntry(frame)));
+    }
+
+    /** Whether it is a track that FlowCut wrote and nobody touched, going by its polygons alone. */
+    boolean looksUntouched() {
+        CvatTrack track = tracks.get(0);
+        return tracks.stream()
+                        .allMatch(piece -> piece.shapes().values().stream()
+                                .allMatch(shape -> !shape.keyframe() || piece.looksUntouched(shape)))
+                && track.group() > 0;
+    }
+}

@@ -1,0 +1,179 @@
+package io.flowcut.activities.corrections;
+
+import io.flowcut.activities.formats.export.CvatExport;
+import io.flowcut.activities.formats.labels.CvatShape;
+import io.flowcut.activities.formats.labels.CvatShape.Polygon;
+import io.flowcut.activities.formats.labels.CvatTask;
+import io.flowcut.activities.formats.labels.CvatTask.CvatTrack;
+import io.flowcut.activities.objects.Outline;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.track.VideoTracks;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The present tracks of a video, and the polygons that export writes of them, by which untouched masks are known again. */
+final class KnownTracks {
+    /** So many keyframes of a track tell whether it is of a video. */
+    private static final int ENOUGH = 16;
+
+    /**
+     * A mask that was exported.
+     *
+     * @param track its number; below 0 for one that corrections have removed or replaced, which a file from before them still shows
+     * @param mask all of it, also where a higher layer hides it
+     */
+    record Known(int track, Rle mask) {}
+
+    /** What a task had of a mask: all of it, or what was visible when it was exported. */
+    private record Exported(Known known, Rle shown) {}
+
+    private final VideoTracks video;
+    private final List<List<TrackMask>> removed;
+    private final Map<Integer, Track> tracks = new TreeMap<>();
+    private final Map<Integer, List<Exported>> masks = new HashMap<>();
+    private final Map<Integer, Set<Integer>> hidden = new HashMap<>();
+    /** By frame and polygon; outlines are made for the frames that are asked for. */
+    private final Map<Integer, Map<String, Known>> polygons = new HashMap<>();
+
+    /** @param video as it was found, without corrections */
+    KnownTracks(VideoTracks video, Corrections corrections) {
+        this.video = video;
+        List<Track> merged = corrections.merge(video.tracks());
+        Map<Integer, Map<Integer, Rle>> visible = new HashMap<>();
+        corrections.visible(merged).forEach(track -> visible.put(track.id(), Pieces.byFrame(track.masks())));
+        Set<List<TrackMask>> present = Collections.newSetFromMap(new IdentityHashMap<>());
+        merged.forEach(track -> present.add(track.masks()));
+        removed = Stream.concat(
+                        corrections.removed().stream(),
+                        video.tracks().stream().map(Track::masks).filter(masks -> !present.contains(masks)))
+                .toList();
+        for (int i = 0; i < removed.size(); i++) {
+            for (TrackMask mask : removed.get(i)) {
+                add(mask.frame(), new Known(-1 - i, mask.mask()), mask.mask());
+            }
+        }
+        for (Track track : merged) {
+            tracks.put(track.id(), track);
+            for (TrackMask mask : track.masks()) {
+                Known known = new Known(track.id(), mask.mask());
+                add(mask.frame(), known, mask.mask());
+                Rle seen = visible.getOrDefault(track.id(), Map.of()).get(mask.frame());
+                if (seen == null) {
+                    hidden.computeIfAbsent(track.id(), id -> new HashSet<>()).add(mask.frame());
+                } else if (!seen.equals(mask.mask())) {
+                    add(mask.frame(), known, seen);
+                }
+            }
+        }
+    }
+
+    private void add(int frame, Known known, Rle shown) {
+        if (shown.area() > 0) {
+            masks.computeIfAbsent(frame, first -> new ArrayList<>()).add(new Exported(known, shown));
+        }
+    }
+
+    /** All masks of the track of a known one. */
+    List<TrackMask> masks(Known known) {
+        return known.track() < 0
+                ? removed.get(-1 - known.track())
+                : Objects.requireNonNull(tracks.get(known.track())).masks();
+    }
+
+    /** By number. */
+    Map<Integer, Track> tracks() {
+        return tracks;
+    }
+
+    /** Whether other tracks hide all of a mask, so that no export has it. */
+    boolean isHidden(int track, int frame) {
+        return hidden.getOrDefault(track, Set.of()).contains(frame);
+    }
+
+    /** Whether masks are those of a track as it was before a correction, and of no present one. */
+    boolean isOutdated(NavigableMap<Integer, Rle> masks) {
+        return removed.stream().anyMatch(track -> Pieces.areEqual(track, masks))
+                && tracks.values().stream().noneMatch(track -> Pieces.areEqual(track.masks(), masks));
+    }
+
+    /** The mask that a shape stands for when nobody touched it. */
+    Optional<Known> find(int frame, CvatShape shape) {
+        return shape.area() instanceof Polygon polygon
+                ? Optional.ofNullable(
+                        polygons.computeIfAbsent(frame, this::outlines).get(CvatExport.points(polygon.corners())))
+                : Optional.empty();
+    }
+
+    private Map<String, Known> outlines(int frame) {
+        Map<String, Known> outlines = new HashMap<>();
+        for (Exported mask : masks.getOrDefault(frame, List.of())) {
+            outlines.put(CvatExport.points(Outline.of(mask.shown())), mask.known());
+        }
+        return outlines;
+    }
+
+    /**
+     * How well the numbered polygons of a task lie on these tracks, as their mean IoU with the nearest mask: about 1 for an export of them, and
+     * not much less for other labels of the same video. Empty where the task has none.
+     */
+    OptionalDouble agreement(CvatTask task) {
+        return numbered(task)
+                .flatMap(track -> keyframes(track).limit(ENOUGH))
+                .mapToDouble(shape -> {
+                    Rle drawn = shape.getValue().area().mask(video.width(), video.height());
+                    return masks.getOrDefault(shape.getKey(), List.of()).stream()
+                            .mapToDouble(mask -> mask.shown().iou(drawn))
+                            .max()
+                            .orElse(0);
+                })
+                .average();
+    }
+
+    /** Whether a task was made of these very tracks: one of its own has their polygons, and no more that FlowCut wrote of other labels. */
+    boolean areIn(CvatTask task) {
+        return task.tracks().stream().anyMatch(track -> {
+            Map<Boolean, List<Map.Entry<Integer, CvatShape>>> known = keyframes(track)
+                    .collect(Collectors.partitioningBy(
+                            shape -> find(shape.getKey(), shape.getValue()).isPresent()));
+            long others = Objects.requireNonNull(known.get(false)).stream()
+                    .filter(shape -> track.looksUntouched(shape.getValue()))
+                    .count();
+            return Objects.requireNonNull(known.get(true)).size() >= Math.max(1, others);
+        });
+    }
+
+    /** Whether a task has FlowCut's numbers, but is of other labels: of another video, or from before it was labelled again. */
+    boolean areForeignTo(CvatTask task) {
+        return numbered(task).findAny().isPresent() && !areIn(task);
+    }
+
+    /** The tracks of a task that FlowCut wrote; parts that a person drew and grouped have a number too, but other corners. */
+    private Stream<CvatTrack> numbered(CvatTask task) {
+        return task.tracks().stream()
+                .filter(track -> track.group() > 0)
+                .filter(track -> keyframes(track)
+                        .anyMatch(shape ->
+                                shape.getValue().area() instanceof Polygon polygon && polygon.isOnHalfPixels()));
+    }
+
+    private static Stream<Map.Entry<Integer, CvatShape>> keyframes(CvatTrack track) {
+        return track.shapes().entrySet().stream()
+                .filter(shape ->
+                        shape.getValue().keyframe() && !shape.getValue().outside());
+    }
+}

@@ -1,0 +1,94 @@
+package io.flowcut.activities.corrections;
+
+import io.flowcut.activities.corrections.Corrections.CheckedTrack;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.MasksByFrame.Seen;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Gives each pixel of a checked mask to one track, so that all outputs show the same. A higher layer is in front. Within a layer, a person's
+ * mask is in front of FlowCut's, and of two such the smaller one, as a rider is on a motorbike. FlowCut's masks do not hide each other.
+ */
+final class Occlusion {
+    /** The layers of each checked track, by its number. */
+    private final Map<Integer, Map<Integer, Integer>> layers = new HashMap<>();
+
+    private final BitSet frames = new BitSet();
+
+    /** By track and frame, what is left of the masks that lose pixels. */
+    private final Map<Integer, Map<Integer, Rle>> cut = new HashMap<>();
+
+    Occlusion(List<CheckedTrack> checked) {
+        for (CheckedTrack one : checked) {
+            layers.put(one.track().id(), one.layers());
+            one.track().masks().forEach(mask -> frames.set(mask.frame()));
+        }
+    }
+
+    /** What is seen of tracks, the checked ones among them; one that is hidden in all its frames is left out. Called once. */
+    List<Track> process(List<Track> tracks) {
+        MasksByFrame<Track> masks = new MasksByFrame<>(tracks, Track::masks);
+        frames.stream().forEach(frame -> hide(masks.at(frame)));
+        return tracks.stream().flatMap(track -> visible(track).stream()).toList();
+    }
+
+    private void hide(List<Seen<Track>> frame) {
+        List<Seen<Track>> frontToBack = frame.stream()
+                .sorted(Comparator.comparing((Seen<Track> seen) -> -layer(seen))
+                        .thenComparing(seen -> !isChecked(seen))
+                        .thenComparing(seen -> seen.mask().mask().area())
+                        .thenComparing(seen -> seen.track().id()))
+                .toList();
+        List<Rle> masks = frontToBack.stream().map(seen -> seen.mask().mask()).toList();
+        // A checked mask is hidden by all before it, and any other by those up to the last checked one.
+        int hiding = 0;
+        for (int i = 0; i < masks.size(); i++) {
+            Seen<Track> seen = frontToBack.get(i);
+            Rle mask = masks.get(i);
+            List<Rle> over = new ArrayList<>();
+            for (Rle other : masks.subList(0, isChecked(seen) ? i : hiding)) {
+                if (other.box().meets(mask.box())) {
+                    over.add(other);
+                }
+            }
+            Rle rest = over.isEmpty() ? mask : mask.without(over);
+            if (rest.area() < mask.area()) {
+                cut.computeIfAbsent(seen.track().id(), id -> new HashMap<>())
+                        .put(seen.mask().frame(), rest);
+            }
+            hiding = isChecked(seen) ? i + 1 : hiding;
+        }
+    }
+
+    private boolean isChecked(Seen<Track> seen) {
+        return layers.containsKey(seen.track().id());
+    }
+
+    private int layer(Seen<Track> seen) {
+        return layers.getOrDefault(seen.track().id(), Map.of())
+                .getOrDefault(seen.mask().frame(), 0);
+    }
+
+    private Optional<Track> visible(Track track) {
+        Map<Integer, Rle> rests = cut.get(track.id());
+        if (rests == null) {
+            return Optional.of(track);
+        }
+        List<TrackMask> masks = track.masks().stream()
+                .map(mask -> new TrackMask(mask.frame(), rests.getOrDefault(mask.frame(), mask.mask()), mask.score()))
+                .filter(mask -> mask.mask().area() > 0)
+                .toList();
+        return masks.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Track(track.id(), track.score(), masks, track.named()));
+    }
+}

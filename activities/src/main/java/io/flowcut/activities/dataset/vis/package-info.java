@@ -1,4 +1,0 @@
-/**
- * Reads annotation files in the YouTube-VIS format. Evaluation, export and assembly share this reader.
- */
-package io.flowcut.activities.dataset.vis;

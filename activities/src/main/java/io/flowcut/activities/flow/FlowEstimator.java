@@ -1,0 +1,25 @@
+package io.flowcut.activities.flow;
+
+import io.flowcut.activities.base.step.FrameMethod;
+import io.flowcut.activities.image.RgbImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Estimates dense optical flow between two images of the same size. */
+public interface FlowEstimator extends FrameMethod {
+    /** Flow from {@code from} to {@code to}; the field may be smaller than the images, with vectors in its own pixels. */
+    FlowField estimate(RgbImage from, RgbImage to);
+
+    /**
+     * Flow of several pairs, all of whose images have the same size.
+     *
+     * @return one field a pair, in order
+     */
+    default List<FlowField> estimateAll(List<ImagePair> pairs) {
+        List<FlowField> fields = new ArrayList<>(pairs.size());
+        for (ImagePair pair : pairs) {
+            fields.add(estimate(pair.from(), pair.to()));
+        }
+        return fields;
+    }
+}

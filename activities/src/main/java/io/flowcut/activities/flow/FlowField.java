@@ -1,0 +1,20 @@
+package io.flowcut.activities.flow;
+
+/**
+ * Dense optical flow.
+ *
+ * @param vectors dx, dy per pixel, rows from the top: {@code 2 * width * height} values, in pixels of this field
+ */
+public record FlowField(int width, int height, float[] vectors) {
+    public FlowField {
+        if (width < 1 || height < 1 || vectors.length != 2 * width * height) {
+            throw new IllegalArgumentException(
+                    "not a flow field of " + width + "x" + height + ": " + vectors.length + " values");
+        }
+    }
+
+    /** Length of a vector. {@link Math#hypot} takes twice as long, for numbers that no flow has. */
+    public static double length(double x, double y) {
+        return Math.sqrt(x * x + y * y);
+    }
+}

@@ -1,0 +1,113 @@
+package io.flowcut.activities.formats.benchmark;
+
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.Coverage;
+import io.flowcut.activities.output.SafeNames;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.LabelledFrames;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Videos with masks of their objects, whatever they are stored as. Masks are read a video at a time. Whatever is
+ * malformed throws a {@link FlowCutException} of type BadInput that names the file and the place.
+ */
+public interface LabelledDataset {
+    /**
+     * A video of a dataset.
+     *
+     * @param index index in the dataset, from 0
+     * @param name name, unique in the dataset; may hold {@code /}
+     * @param frames number of frames
+     */
+    record LabelledVideo(int index, String name, int width, int height, int frames) {
+        /** Its name as that of one file or folder: a {@code /} becomes {@code _}. */
+        public String fileName() {
+            return SafeNames.require(name.replace('/', '_'), "a video");
+        }
+    }
+
+    /**
+     * An object of a video.
+     *
+     * @param id its id or label, unique in the video
+     * @param category id of its category
+     * @param score how sure the label is; 1 for truth
+     * @param crowd whether it is a crowd of objects
+     * @param masks its masks by frame, at most one a frame; may be empty
+     */
+    record LabelledTrack(long id, int category, double score, boolean crowd, List<TrackMask> masks) {
+        /** The track in the labelled frames; empty where a person drew it in others alone. */
+        public Optional<LabelledTrack> in(LabelledFrames frames) {
+            if (masks.stream().allMatch(mask -> frames.contains(mask.frame()))) {
+                return Optional.of(this);
+            }
+            return Optional.of(masks.stream()
+                            .filter(mask -> frames.contains(mask.frame()))
+                            .toList())
+                    .filter(some -> !some.isEmpty())
+                    .map(some -> new LabelledTrack(id, category, score, crowd, some));
+        }
+    }
+
+    /** Kinds of objects; a single one where the dataset tells none apart. */
+    default List<VisFile.Category> categories() {
+        return List.of(VisFile.FOREGROUND);
+    }
+
+    /** The name of each category by its id. */
+    default Map<Integer, String> categoryNames() {
+        return categories().stream().collect(Collectors.toMap(VisFile.Category::id, VisFile.Category::name));
+    }
+
+    /** The same, but empty where the dataset tells no kinds apart. */
+    default Map<Integer, String> classNames() {
+        return categories().equals(List.of(VisFile.FOREGROUND)) ? Map.of() : categoryNames();
+    }
+
+    /** The model that gave the tracks their classes, where FlowCut named them. */
+    default Optional<String> namedBy() {
+        return Optional.empty();
+    }
+
+    /** The ids of the tracks of a video whose class a person gave in FlowCut's labels. */
+    default Set<Long> namedByPeople(LabelledVideo video) {
+        return Set.of();
+    }
+
+    /** All videos, in order. */
+    List<LabelledVideo> videos();
+
+    /** Names of a video's frames with their endings, relative to the folder of all videos. */
+    List<String> frameNames(LabelledVideo video);
+
+    /** The frames and pixels that were looked at. */
+    default Coverage coverage(LabelledVideo video) {
+        return Coverage.all(video.frames());
+    }
+
+    /** The frames that have labels, ascending. An export of images leaves the others out: their objects would pass for background. */
+    default int[] labelledFrames(LabelledVideo video) {
+        return coverage(video).frames().frames().toArray();
+    }
+
+    /** The picture of a frame; empty where the dataset is without. */
+    Optional<Path> picture(LabelledVideo video, int frame);
+
+    /** Tells of every object of a video, in the order of the dataset. */
+    void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer);
+
+    /** The same objects as a list. */
+    default List<LabelledTrack> tracks(LabelledVideo video) {
+        List<LabelledTrack> tracks = new ArrayList<>();
+        tracks(video, tracks::add);
+        return tracks;
+    }
+}

@@ -1,0 +1,161 @@
+package io.flowcut.activities.formats.benchmark;
+
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** A YouTube-VIS file, with the pictures beside it if they are there. */
+final class VisDataset implements LabelledDataset {
+    private final VisFile file;
+    private final Optional<Path> pictures;
+    /** Of each video its entries: one, or the parts of a long one. */
+    private final List<List<VisFile.Video>> entries = new ArrayList<>();
+
+    private final List<LabelledVideo> videos = new ArrayList<>();
+    private final Map<Long, List<VisFile.Entry>> annotations;
+
+    /** @param pictures folder that the names of frames are relative to */
+    VisDataset(VisFile file, Optional<Path> pictures) {
+        this.file = file;
+        this.pictures = pictures;
+        annotations = file.byVideo();
+        for (VisFile.Video entry : file.videos().values()) {
+            if (!goesOn(entry)) {
+                entries.add(new ArrayList<>());
+            }
+            entries.get(entries.size() - 1).add(entry);
+        }
+        Set<String> names = new HashSet<>();
+        for (List<VisFile.Video> parts : entries) {
+            VisFile.Video first = parts.get(0);
+            // Segments of one video lie in its folder all together.
+            String name = FrameFiles.unique(first.name(), first.id(), names);
+            int frames = parts.stream().mapToInt(VisFile.Video::length).sum();
+            videos.add(new LabelledVideo(videos.size(), name, first.width(), first.height(), frames));
+        }
+    }
+
+    /** Whether an entry is the next part of the video before it. */
+    private boolean goesOn(VisFile.Video entry) {
+        if (entries.isEmpty()) {
+            return false;
+        }
+        List<VisFile.Video> before = entries.get(entries.size() - 1);
+        VisFile.Video last = before.get(before.size() - 1);
+        return entry.name().equals(last.name()) && entry.firstFrame() == last.firstFrame() + last.length();
+    }
+
+    @Override
+    public List<VisFile.Category> categories() {
+        return List.copyOf(file.categories().values());
+    }
+
+    @Override
+    public Optional<String> namedBy() {
+        return file.namedBy();
+    }
+
+    @Override
+    public Set<Long> namedByPeople(LabelledVideo video) {
+        return entries.get(video.index()).stream()
+                .flatMap(part -> annotations.getOrDefault(part.id(), List.of()).stream())
+                .filter(file::isNamedByPerson)
+                .map(VisFile.Entry::trackId)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public List<LabelledVideo> videos() {
+        return List.copyOf(videos);
+    }
+
+    @Override
+    public List<String> frameNames(LabelledVideo video) {
+        List<VisFile.Video> parts = entries.get(video.index());
+        PartNames names = new PartNames(parts);
+        return names.current.isEmpty() ? FrameFiles.numbered(video) : new ComputedList<>(video.frames(), names::get);
+    }
+
+    /** The names of the frames of a video, of which those of one part are in memory. */
+    private final class PartNames {
+        private final List<VisFile.Video> parts;
+        private List<String> current;
+        private int part;
+
+        PartNames(List<VisFile.Video> parts) {
+            this.parts = parts;
+            current = file.fileNames(parts.get(0));
+        }
+
+        synchronized String get(int frame) {
+            int number = parts.get(0).firstFrame() + frame;
+            int before = part;
+            while (number < parts.get(part).firstFrame()) {
+                part--;
+            }
+            while (number >= parts.get(part).firstFrame() + parts.get(part).length()) {
+                part++;
+            }
+            current = part == before ? current : file.fileNames(parts.get(part));
+            return current.get(number - parts.get(part).firstFrame());
+        }
+    }
+
+    @Override
+    public Optional<Path> picture(LabelledVideo video, int frame) {
+        return FrameFiles.find(pictures, frameNames(video).get(frame));
+    }
+
+    @Override
+    public void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer) {
+        int start = entries.get(video.index()).get(0).firstFrame();
+        MaskSpill spill = MaskSpill.temporary();
+        for (List<VisFile.Entry> pieces : pieces(video)) {
+            MaskSpill.Builder masks = spill.builder();
+            for (VisFile.Entry piece : pieces) {
+                VisFile.Video part = Objects.requireNonNull(file.videos().get(piece.videoId()));
+                List<Optional<Rle>> frames = file.unreadMasks(piece, part);
+                for (int frame = 0; frame < frames.size(); frame++) {
+                    int number = part.firstFrame() - start + frame;
+                    frames.get(frame).ifPresent(mask -> masks.add(new TrackMask(number, mask, piece.score())));
+                }
+            }
+            VisFile.Entry first = pieces.get(0);
+            consumer.accept(new LabelledTrack(
+                    first.trackId(), first.categoryId(), first.score(), first.crowd(), masks.build()));
+        }
+    }
+
+    /** The annotations of each track of a video. One that goes on in a later part has the same number there. */
+    private List<List<VisFile.Entry>> pieces(LabelledVideo video) {
+        List<List<VisFile.Entry>> tracks = new ArrayList<>();
+        Map<Long, List<VisFile.Entry>> byNumber = new HashMap<>();
+        for (VisFile.Video part : entries.get(video.index())) {
+            for (VisFile.Entry annotation : annotations.getOrDefault(part.id(), List.of())) {
+                List<VisFile.Entry> pieces = byNumber.get(annotation.trackId());
+                if (pieces == null || pieces.get(pieces.size() - 1).videoId() == part.id()) {
+                    pieces = new ArrayList<>(1);
+                    tracks.add(pieces);
+                    byNumber.put(annotation.trackId(), pieces);
+                }
+                pieces.add(annotation);
+            }
+        }
+        return tracks;
+    }
+}

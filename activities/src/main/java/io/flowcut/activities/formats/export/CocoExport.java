@@ -1,0 +1,113 @@
+package io.flowcut.activities.formats.export;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.workflows.video.LabelledFrames;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * COCO with an image for each frame: images have {@code video_id} and {@code frame_id} (from 0), annotations {@code
+ * instance_id}, the same for one object through its video and no other one's, and its number in the video. A folder gets the frames too.
+ */
+final class CocoExport extends JsonExport {
+    private record Video(
+            int id,
+            String name,
+            int width,
+            int height,
+            @Nullable Rle ignored) {}
+
+    private record Image(long id, String fileName, int width, int height, int videoId, int frameId) {}
+
+    private record Annotation(
+            long id,
+            long imageId,
+            int videoId,
+            long instanceId,
+            int categoryId,
+            int iscrowd,
+            double score,
+            long area,
+            int[] bbox,
+            RunLengths segmentation,
+            Attributes attributes) {}
+
+    /** Where CVAT and Datumaro look for the number of a track. */
+    private record Attributes(long trackId) {}
+
+    private CocoExport(LabelledDataset dataset) {
+        super(dataset);
+    }
+
+    static long write(Export export) {
+        CocoExport coco = new CocoExport(export.dataset());
+        if (export.out().toString().endsWith(".json")) {
+            export.noteIgnoredPixels();
+            return export.toFile(coco::writeFile);
+        }
+        return export.toImageFolder((pictures, folder) -> {
+            pictures.write(folder, "images/train/");
+            return coco.writeFile(folder, "annotations/instances_train.json");
+        });
+    }
+
+    @Override
+    void content(JsonGenerator json) throws IOException {
+        YouTubeVisWriter.begin(json, DESCRIPTION, null, dataset.namedBy().orElse(null), dataset.categories());
+        json.writeArrayFieldStart("videos");
+        for (LabelledVideo video : dataset.videos()) {
+            json.writePOJO(new Video(
+                    video.index() + 1,
+                    video.name(),
+                    video.width(),
+                    video.height(),
+                    dataset.coverage(video).ignored()));
+        }
+        json.writeEndArray();
+        json.writeArrayFieldStart("images");
+        long images = 0;
+        for (LabelledVideo video : dataset.videos()) {
+            List<String> names = dataset.frameNames(video);
+            for (int frame : dataset.labelledFrames(video)) {
+                json.writePOJO(new Image(
+                        images + frame + 1, names.get(frame), video.width(), video.height(), video.index() + 1, frame));
+            }
+            images += video.frames();
+        }
+        json.writeEndArray();
+        json.writeArrayFieldStart("annotations");
+        long[] annotations = new long[1];
+        long firstImage = 1;
+        for (LabelledVideo video : dataset.videos()) {
+            long first = firstImage;
+            LabelledFrames labelled = dataset.coverage(video).frames();
+            tracks(video, track -> {
+                for (TrackMask mask : track.masks()) {
+                    if (mask.mask().area() > 0 && labelled.contains(mask.frame())) {
+                        json.writePOJO(new Annotation(
+                                ++annotations[0],
+                                first + mask.frame(),
+                                video.index() + 1,
+                                objects,
+                                track.category(),
+                                track.crowd() ? 1 : 0,
+                                track.score(),
+                                mask.mask().area(),
+                                mask.mask().boundingBox(),
+                                RunLengths.of(mask.mask()),
+                                new Attributes(track.id())));
+                    }
+                }
+            });
+            firstImage += video.frames();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,93 @@
+package io.flowcut.activities.formats.export;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.LayeredMasks;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.output.SafeNames;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * DAVIS palette PNGs, {@code VIDEO/FRAME.png} for every labelled frame. Objects get the labels 1, 2 and so on by falling score
+ * (of equal ones in the order of the dataset); masks overlap as {@link LayeredMasks} has it.
+ * Where tracks have classes, {@code meta.json} gives that of each label, as in YouTube-VOS.
+ * Pixels that were not looked at are void.
+ */
+final class DavisExport {
+    /** The most objects that a palette has room for. */
+    private static final int MAX_OBJECTS = LayeredMasks.MAX_LABEL;
+
+    private DavisExport() {}
+
+    static long write(Export export) {
+        LabelledDataset dataset = export.dataset();
+        OutputFolder output = OutputFolder.ofExports(export.out());
+        Set<String> folders = new HashSet<>();
+        for (LabelledVideo video : dataset.videos()) {
+            if (!folders.add(video.fileName())) {
+                throw badInput(video.name(), "another video goes to the folder " + video.fileName() + " as well");
+            }
+        }
+        long objects = 0;
+        Map<Integer, String> classes = dataset.classNames();
+        ObjectNode meta = Json.COMPACT.createObjectNode();
+        for (LabelledVideo video : dataset.videos()) {
+            List<LabelledTrack> tracks = dataset.tracks(video);
+            if (tracks.size() > MAX_OBJECTS) {
+                throw badInput(video.name(), tracks.size() + " objects, but a palette PNG has room for " + MAX_OBJECTS);
+            }
+            tracks.sort(Comparator.comparingDouble(LabelledTrack::score).reversed());
+            write(dataset, video, tracks, output);
+            objects += tracks.size();
+            ObjectNode labels = meta.withObjectProperty("videos")
+                    .putObject(video.fileName())
+                    .putObject("objects");
+            tracks.forEach(track ->
+                    labels.putObject(String.valueOf(labels.size() + 1)).put("category", classes.get(track.category())));
+        }
+        if (!classes.isEmpty()) {
+            output.write("meta.json", (meta.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+        return objects;
+    }
+
+    private static void write(
+            LabelledDataset dataset, LabelledVideo video, List<LabelledTrack> tracks, OutputFolder output) {
+        LayeredMasks masks = new LayeredMasks(
+                video.width(),
+                video.height(),
+                new ComputedList<>(
+                        tracks.size(),
+                        i -> new LayeredMasks.Layer(i + 1, tracks.get(i).masks())));
+        List<String> names = names(dataset, video);
+        Rle ignored = dataset.coverage(video).ignored();
+        for (int frame : dataset.labelledFrames(video)) {
+            byte[] picture = new PalettePng().encode(masks.paint(frame, ignored));
+            output.write(video.fileName() + "/" + names.get(frame) + ".png", picture);
+        }
+    }
+
+    /** Names of the frames without folder and ending, none alike. */
+    private static List<String> names(LabelledDataset dataset, LabelledVideo video) {
+        List<String> names = ComputedList.of(
+                dataset.frameNames(video), file -> SafeNames.require(DatasetImages.stem(file), video.name()));
+        FrameNames.repeated(names).ifPresent(name -> {
+            throw badInput(video.name(), "two frames are called " + name);
+        });
+        return names;
+    }
+}

@@ -1,0 +1,132 @@
+package io.flowcut.activities.formats.export;
+
+import io.flowcut.activities.classes.CropFiles;
+import io.flowcut.activities.classes.ExampleFolder;
+import io.flowcut.activities.classes.TrackEmbeddings;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.encoder.ObjectCrop;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.SafeNames;
+import io.flowcut.workflows.config.ClassNames;
+import java.awt.image.BufferedImage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Crops of tracks as examples of their classes: for a person to sort, or for {@code flowcut label --examples}. */
+public final class ExampleExport {
+
+    /** Tracks of a class that are written: as many as a person looks through at a glance. */
+    private static final int MOST = 30;
+
+    private final LabelledDataset dataset;
+    private final DatasetImages pictures;
+    private final Map<Integer, String> classes;
+
+    private record View(LabelledVideo video, long track, int category, double score, TrackMask mask) {}
+
+    public ExampleExport(LabelledDataset dataset, DatasetImages pictures) {
+        this.dataset = dataset;
+        this.pictures = pictures;
+        classes = dataset.classNames();
+    }
+
+    static long write(Export export) {
+        return export.toImageFolder(
+                (pictures, folder) -> new ExampleExport(export.dataset(), pictures).writeBest(folder));
+    }
+
+    /** Writes {@code CLASS/VIDEO_TRACK.png} for the best tracks of each class; returns how many. */
+    private long writeBest(OutputFolder output) {
+        Comparator<View> bestFirst = Comparator.comparingDouble(View::score).reversed();
+        Map<Integer, List<View>> best = new TreeMap<>();
+        for (LabelledVideo video : dataset.videos()) {
+            dataset.tracks(
+                    video,
+                    track -> views(video, track)
+                            .max(Comparator.comparingLong(
+                                    view -> view.mask().mask().area()))
+                            .ifPresent(view -> {
+                                List<View> ofClass =
+                                        best.computeIfAbsent(track.category(), category -> new ArrayList<>());
+                                ofClass.add(view);
+                                ofClass.sort(bestFirst);
+                                ofClass.subList(Math.min(MOST, ofClass.size()), ofClass.size())
+                                        .clear();
+                            }));
+        }
+        List<View> chosen = best.values().stream().flatMap(List::stream).toList();
+        cut(chosen, (view, crop) -> {
+            String folder = SafeNames.require(ExampleFolder.folderOf(name(view)), "a class");
+            String file = SafeNames.require(view.video().name().replace('/', '_') + "_" + view.track(), "a video");
+            output.write(folder + "/" + file + ".png", CropFiles.encode(crop));
+        });
+        return chosen.size();
+    }
+
+    /** Tells the class and the crops of each track that a person named. */
+    public void namedByPeople(BiConsumer<String, ObjectCrop> found) {
+        for (LabelledVideo video : dataset.videos()) {
+            Set<Long> named = dataset.namedByPeople(video);
+            if (!named.isEmpty()) {
+                List<View> views = new ArrayList<>();
+                dataset.tracks(
+                        video,
+                        track -> views(video, track)
+                                .filter(view -> named.contains(view.track()))
+                                .forEach(views::add));
+                cut(views, (view, crop) -> found.accept(name(view), crop));
+            }
+        }
+    }
+
+    private String name(View view) {
+        String name = classes.getOrDefault(view.category(), ClassNames.NONE);
+        return name.isEmpty() ? String.valueOf(view.category()) : name;
+    }
+
+    private static Stream<View> views(LabelledVideo video, LabelledTrack track) {
+        List<TrackMask> seen =
+                track.masks().stream().filter(mask -> mask.mask().area() > 0).toList();
+        return TrackEmbeddings.views(seen).stream()
+                .map(mask -> new View(video, track.id(), track.category(), track.score(), mask));
+    }
+
+    /** Reads each video once, from its start to its end. */
+    private void cut(List<View> views, BiConsumer<View, ObjectCrop> cropped) {
+        views.stream()
+                .sorted(Comparator.comparingInt(view -> view.mask().frame()))
+                .collect(Collectors.groupingBy(View::video, LinkedHashMap::new, Collectors.toList()))
+                .forEach((video, ofVideo) -> {
+                    try (DatasetImages.Frames frames = pictures.open(video)) {
+                        for (View view : ofVideo) {
+                            cropped.accept(
+                                    view,
+                                    ObjectCrop.of(
+                                            rgb(frames.read(view.mask().frame())),
+                                            view.mask().mask()));
+                        }
+                    }
+                });
+    }
+
+    private static RgbImage rgb(BufferedImage image) {
+        int[] colours = image.getRGB(0, 0, image.getWidth(), image.getHeight(), null, 0, image.getWidth());
+        byte[] pixels = new byte[3 * colours.length];
+        for (int i = 0; i < pixels.length; i++) {
+            pixels[i] = (byte) (colours[i / 3] >> (16 - 8 * (i % 3)));
+        }
+        return new RgbImage(image.getWidth(), image.getHeight(), pixels);
+    }
+}

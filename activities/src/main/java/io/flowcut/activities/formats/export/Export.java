@@ -1,0 +1,146 @@
+package io.flowcut.activities.formats.export;
+
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.LabelledFrames;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.ToLongBiFunction;
+import java.util.function.ToLongFunction;
+
+/** One export: the dataset, where it goes, and what the user is told afterwards. Methods that write return the number of objects. */
+public final class Export {
+    /** Opens the frames of the dataset for as long as a format reads them. */
+    public interface Images {
+        long with(ToLongFunction<DatasetImages> reader);
+    }
+
+    interface VideoWriter {
+        long write(LabelledVideo video, OutputFolder folder, String file);
+    }
+
+    private final LabelledDataset dataset;
+    private final Path target;
+    private final Path out;
+    private final int every;
+    private final Images images;
+    private final PolygonLoss loss = new PolygonLoss();
+    private final List<String> notes = new ArrayList<>();
+
+    /**
+     * @param target a file or a folder, as the user named it
+     * @param every frames from one keyframe to the next, in formats that have keyframes
+     */
+    public Export(LabelledDataset dataset, Path target, int every, Images images) {
+        this.dataset = dataset;
+        this.target = target;
+        this.every = every;
+        this.images = images;
+        out = target.toAbsolutePath().normalize();
+    }
+
+    LabelledDataset dataset() {
+        return dataset;
+    }
+
+    /** The target as an absolute path. */
+    Path out() {
+        return out;
+    }
+
+    int every() {
+        return every;
+    }
+
+    Images images() {
+        return images;
+    }
+
+    public PolygonLoss loss() {
+        return loss;
+    }
+
+    /** What the format could not hold, a line each. */
+    public List<String> notes() {
+        return notes;
+    }
+
+    /** The target is one file; the writer gets its folder and its name. */
+    long toFile(ToLongBiFunction<OutputFolder, String> writer) {
+        return writer.applyAsLong(OutputFolder.around(out), out.getFileName().toString());
+    }
+
+    /** One video goes to the file that was named, several to a folder of that name. */
+    long toFileForEachVideo(String ending, VideoWriter writer) {
+        List<LabelledVideo> videos = dataset.videos();
+        if (!out.toString().endsWith(ending)) {
+            return videos.stream()
+                    .mapToLong(video -> writer.write(video, OutputFolder.ofExports(out), video.fileName() + ending))
+                    .sum();
+        }
+        if (videos.size() != 1) {
+            throw new FlowCutException(
+                    ErrorType.CONFIG,
+                    "--out: there are " + videos.size() + " videos; name a folder, which gets a " + ending.substring(1)
+                            + " file for each (flowcut export --help)");
+        }
+        return toFile((folder, file) -> writer.write(videos.get(0), folder, file));
+    }
+
+    /** The target is an empty folder, since images of an earlier export would pass for a part of this one. */
+    long toImageFolder(ToLongBiFunction<DatasetImages, OutputFolder> writer) {
+        return images.with(pictures -> {
+            String[] earlier = out.toFile().list();
+            if (earlier != null && earlier.length > 0) {
+                throw new FlowCutException(
+                        ErrorType.CONFIG, "--out: " + target + " holds files already; name another folder");
+            }
+            try {
+                return writer.applyAsLong(pictures, OutputFolder.ofExports(out));
+            } catch (RuntimeException e) {
+                // The same command would refuse what this one has left, as after a full disk.
+                if (Files.isDirectory(out)) {
+                    DiskFiles files = new DiskFiles(false);
+                    files.list(Location.of(out), left -> files.deleteAll(left.location()));
+                }
+                throw e;
+            }
+        });
+    }
+
+    /** For a file that lists the pixels which were not looked at, and has no image to hide them in. */
+    void noteIgnoredPixels() {
+        if (dataset.videos().stream().anyMatch(video -> dataset.coverage(video).ignored() != null)) {
+            notes.add(
+                    "objects outside the labelled region have no masks; videos[].ignored has those pixels, which exports with images paint grey");
+        }
+    }
+
+    void noteFramesLeftOut() {
+        long frames = 0;
+        for (LabelledVideo video : dataset.videos()) {
+            LabelledFrames labelled = dataset.coverage(video).frames();
+            if (labelled.count() < video.frames()) {
+                BitSet drawn = new BitSet();
+                dataset.tracks(video, track -> track.masks().forEach(mask -> drawn.set(mask.frame())));
+                frames += drawn.stream()
+                        .filter(frame -> !labelled.contains(frame))
+                        .count();
+            }
+        }
+        if (frames > 0) {
+            notes.add(
+                    0,
+                    frames + " frames with masks of people are left out, because their other objects were not labelled;"
+                            + " label these frames too, or export cvat, ytvis or rle");
+        }
+    }
+}

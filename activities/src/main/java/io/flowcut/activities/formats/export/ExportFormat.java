@@ -1,0 +1,62 @@
+package io.flowcut.activities.formats.export;
+
+import java.util.function.ToLongFunction;
+
+/** The formats of {@code flowcut export}, under the names that users type. A new one is a class and a line here. */
+public enum ExportFormat {
+    cvat(Unit.TRACKS, CvatExport::write),
+    yolo(Unit.FRAMES, YoloExport::write),
+    yolo_boxes(Unit.FRAMES, YoloExport::writeBoxes),
+    mot(Unit.FRAMES, MotExport::writeBoxes),
+    mot_gt(Unit.FRAMES, MotExport::writeGroundTruth),
+    mots(Unit.FRAMES, MotExport::writeMasks),
+    coco(Unit.FRAMES, CocoExport::write),
+    labelstudio(Unit.FRAMES, LabelStudioExport::write),
+    mp4(Unit.FRAMES, VideoExport::write),
+    ytvis(Unit.TRACKS, YouTubeVisExport::write),
+    davis(Unit.FRAMES, DavisExport::write),
+    rle(Unit.TRACKS, RleExport::write),
+    examples(Unit.TRACKS, ExampleExport::write);
+
+    /** What a format consists of. */
+    private enum Unit {
+        /** Tracks with all their masks. */
+        TRACKS,
+        /** Frames with all their objects, which leaves out the frames that were not labelled. */
+        FRAMES
+    }
+
+    private final Unit unit;
+
+    @SuppressWarnings("ImmutableEnumChecker") // A reference to a static method.
+    private final ToLongFunction<Export> writer;
+
+    ExportFormat(Unit unit, ToLongFunction<Export> writer) {
+        this.unit = unit;
+        this.writer = writer;
+    }
+
+    /**
+     * Writes a dataset, and returns the number of its objects.
+     *
+     * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when the dataset is malformed or cannot stand in this
+     *     format, of type Config when the target does not suit it, of type Storage when that cannot be written
+     */
+    public long write(Export export) {
+        long objects = writer.applyAsLong(export);
+        if (unit == Unit.FRAMES) {
+            export.noteFramesLeftOut();
+        }
+        return objects;
+    }
+
+    /** Whether it can leave frames out, so that their objects do not pass for background. */
+    public boolean consistsOfFrames() {
+        return unit == Unit.FRAMES;
+    }
+
+    @Override
+    public String toString() {
+        return name().replace('_', '-');
+    }
+}

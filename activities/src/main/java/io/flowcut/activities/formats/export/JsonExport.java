@@ -1,0 +1,56 @@
+package io.flowcut.activities.formats.export;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** A format that is one JSON file. Nothing but one object is in memory. Ids count from 1. */
+abstract class JsonExport {
+    static final String DESCRIPTION = "exported by FlowCut";
+
+    final LabelledDataset dataset;
+
+    /** The objects so far, with the one that is being written. */
+    long objects;
+
+    JsonExport(LabelledDataset dataset) {
+        this.dataset = dataset;
+    }
+
+    abstract void content(JsonGenerator json) throws IOException;
+
+    /** Writes the file, which appears when it is whole; returns how many objects it has. */
+    final long writeFile(OutputFolder output, String file) {
+        try (FileSystem.Draft staged = output.stage(file)) {
+            try (JsonGenerator json = YouTubeVisWriter.ELEMENTS.createGenerator(staged.stream())) {
+                content(json);
+            }
+            staged.commit();
+            return objects;
+        } catch (UncheckedIOException | IOException e) {
+            throw FlowCutException.storage(file, "cannot be written: " + e.getMessage(), e);
+        }
+    }
+
+    interface TrackWriter {
+        void write(LabelledTrack track) throws IOException;
+    }
+
+    /** Counts and writes the objects of a video. A failure to write passes where checked exceptions cannot. */
+    final void tracks(LabelledVideo video, TrackWriter writer) {
+        dataset.tracks(video, track -> {
+            objects++;
+            try {
+                writer.write(track);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+}

@@ -1,0 +1,253 @@
+package io.flowcut.activities.formats.export;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.LabelledFrames;
+import java.awt.image.BufferedImage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Tasks for Label Studio with predictions in them. Its template for video has boxes and no masks, that for images has masks and no
+ * tracks; so there are both: video.json with a task for each video, and images.json with one for each frame, beside them the templates
+ * video.xml and images.xml, and the pictures. Tasks name these as files below the folder that this one lies in.
+ */
+final class LabelStudioExport {
+    private static final String MODEL = "FlowCut";
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    private final LabelledDataset dataset;
+    private final Map<Integer, String> classes;
+    private final DatasetImages pictures;
+    private final OutputFolder output;
+    private final String root;
+
+    private LabelStudioExport(Export export, DatasetImages pictures, OutputFolder output) {
+        dataset = export.dataset();
+        classes = dataset.categoryNames();
+        this.pictures = pictures;
+        this.output = output;
+        root = "/data/local-files/?d=" + encoded(export.out().getFileName().toString()) + "/";
+    }
+
+    static long write(Export export) {
+        return export.toImageFolder((pictures, folder) -> new LabelStudioExport(export, pictures, folder).writeAll());
+    }
+
+    private static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private long writeAll() {
+        long objects = 0;
+        try (FileSystem.Draft videoTasks = output.stage("video.json");
+                FileSystem.Draft imageTasks = output.stage("images.json")) {
+            try (JsonGenerator videos = Json.COMPACT.createGenerator(videoTasks.stream());
+                    JsonGenerator images = Json.COMPACT.createGenerator(imageTasks.stream())) {
+                videos.writeStartArray();
+                images.writeStartArray();
+                for (LabelledVideo video : dataset.videos()) {
+                    objects += writeVideo(videos, video);
+                    writeImages(images, video);
+                }
+                videos.writeEndArray();
+                images.writeEndArray();
+            }
+            videoTasks.commit();
+            imageTasks.commit();
+        } catch (IOException e) {
+            throw FlowCutException.storage("the tasks", "cannot be written: " + e.getMessage(), e);
+        }
+        String labels = classes.values().stream()
+                .map(name -> "<Label value=\"" + escaped(name) + "\"/>")
+                .collect(Collectors.joining());
+        template("video.xml", """
+                <View>
+                  <Labels name="label" toName="video">%s</Labels>
+                  <Video name="video" value="$video" frameRate="%s"/>
+                  <VideoRectangle name="box" toName="video"/>
+                </View>
+                """.formatted(labels, DatasetImages.PER_SECOND));
+        template("images.xml", """
+                <View>
+                  <Image name="image" value="$image" zoom="true"/>
+                  <BrushLabels name="mask" toName="image">%s</BrushLabels>
+                </View>
+                """.formatted(labels));
+        return objects;
+    }
+
+    private void template(String file, String xml) {
+        output.write(file, xml.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String escaped(String text) {
+        return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
+    }
+
+    private int writeVideo(JsonGenerator json, LabelledVideo video) throws IOException {
+        // The copy of the video has the labelled frames alone.
+        LabelledFrames frames = dataset.coverage(video).frames();
+        List<LabelledTrack> tracks = dataset.tracks(video).stream()
+                .flatMap(track -> track.in(frames).stream())
+                .toList();
+        int[] labelled = dataset.labelledFrames(video);
+        List<JsonNode> result = ComputedList.of(tracks, track -> {
+            ObjectNode region = region(NODES.objectNode(), track, "videorectangle", "box", "video");
+            ObjectNode value = region.putObject("value");
+            value.put("framesCount", labelled.length).put("duration", labelled.length / DatasetImages.PER_SECOND);
+            value.putArray("labels").add(classes.get(track.category()));
+            List<TrackMask> masks = ComputedList.of(
+                    track.masks(),
+                    mask -> new TrackMask(Arrays.binarySearch(labelled, mask.frame()), mask.mask(), mask.score()));
+            value.set("sequence", new ArrayNode(NODES, new ComputedList<>(masks.size(), i -> box(masks, i, video))));
+            return region;
+        });
+        task(json, "video", root + "videos/" + encoded(video.fileName()) + ".mp4", new ArrayNode(NODES, result));
+        return tracks.size();
+    }
+
+    /** Frames count from 1 there; after a keyframe that is not enabled the object is gone. */
+    private static JsonNode box(List<TrackMask> masks, int index, LabelledVideo video) {
+        TrackMask mask = masks.get(index);
+        boolean last = index == masks.size() - 1 || masks.get(index + 1).frame() > mask.frame() + 1;
+        ObjectNode keyframe = NODES.objectNode();
+        int[] box = mask.mask().boundingBox();
+        keyframe.put("frame", mask.frame() + 1).put("enabled", !last).put("rotation", 0);
+        keyframe.put("x", 100.0 * box[0] / video.width()).put("y", 100.0 * box[1] / video.height());
+        keyframe.put("width", 100.0 * box[2] / video.width()).put("height", 100.0 * box[3] / video.height());
+        return keyframe.put("time", (mask.frame() + 1) / DatasetImages.PER_SECOND);
+    }
+
+    private void writeImages(JsonGenerator json, LabelledVideo video) throws IOException {
+        String name = video.fileName();
+        SeenObjects seen = new SeenObjects(dataset, video);
+        List<String> names = dataset.frameNames(video);
+        try (WorkFolder work = new WorkFolder()) {
+            Path mp4 = work.path().resolve("video.mp4");
+            try (DatasetImages.Frames frames = pictures.open(video);
+                    Mp4Writer writer = new Mp4Writer(
+                            mp4, video.width(), video.height(), DatasetImages.PER_SECOND, frames.pixelAspect())) {
+                for (int frame : dataset.labelledFrames(video)) {
+                    BufferedImage picture = seen.painted(frames.read(frame), frame);
+                    writer.add(picture);
+                    String file = DatasetImages.stem(names.get(frame)) + ".jpg";
+                    output.write("images/" + name + "/" + file, DatasetImages.jpeg(picture));
+                    ArrayNode result = NODES.arrayNode();
+                    for (SeenObject object : seen.in(frame)) {
+                        mask(result.addObject(), object, video);
+                    }
+                    task(json, "image", root + "images/" + encoded(name) + "/" + encoded(file), result);
+                }
+            }
+            output.copy(mp4, "videos/" + name + ".mp4");
+        }
+    }
+
+    private void mask(ObjectNode node, SeenObject object, LabelledVideo video) {
+        region(node, object.track(), "brushlabels", "mask", "image");
+        node.put("original_width", video.width())
+                .put("original_height", video.height())
+                .put("image_rotation", 0);
+        ObjectNode value = node.putObject("value").put("format", "rle");
+        value.putArray("brushlabels").add(classes.get(object.track().category()));
+        ArrayNode rle = value.putArray("rle");
+        for (byte packed : new Brush().pack(object.mask().decode())) {
+            rle.add(packed & 0xff);
+        }
+    }
+
+    private static ObjectNode region(ObjectNode node, LabelledTrack track, String type, String from, String to) {
+        node.put("id", "track-" + track.id())
+                .put("type", type)
+                .put("from_name", from)
+                .put("to_name", to);
+        return node.put("score", track.score());
+    }
+
+    private static void task(JsonGenerator json, String kind, String url, ArrayNode result) throws IOException {
+        ObjectNode task = NODES.objectNode();
+        task.putObject("data").put(kind, url);
+        task.putArray("predictions").addObject().put("model_version", MODEL).set("result", result);
+        json.writeTree(task);
+    }
+
+    /**
+     * A mask as Label Studio's brush keeps it: a picture with four equal bytes a pixel, packed by rle-pack of thi.ng/umbrella. After the
+     * header come runs: a bit 1, the number of the size of the length, the length less 1, and the value.
+     */
+    private static final class Brush {
+        private static final int[] LENGTHS = {3, 4, 8, 16};
+
+        private final ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        private int bits;
+        private int waiting;
+
+        byte[] pack(BinaryMask mask) {
+            byte[] pixels = mask.pixels();
+            write(4 * pixels.length, 32);
+            write(8 - 1, 5);
+            for (int length : LENGTHS) {
+                write(length - 1, 4);
+            }
+            int start = 0;
+            for (int i = 1; i <= pixels.length; i++) {
+                if (i == pixels.length || pixels[i] != pixels[start]) {
+                    run(4 * (i - start), pixels[start] == 0 ? 0 : 255);
+                    start = i;
+                }
+            }
+            write(0, 7);
+            return packed.toByteArray();
+        }
+
+        private void run(int length, int value) {
+            for (int left = length; left > 0; ) {
+                int next = Math.min(left, 1 << 16);
+                int size = 0;
+                while (next > 1 << LENGTHS[size]) {
+                    size++;
+                }
+                write(1, 1);
+                write(size, 2);
+                write(next - 1, LENGTHS[size]);
+                write(value, 8);
+                left -= next;
+            }
+        }
+
+        /** Appends the lowest bits of a number, the highest of them first. */
+        private void write(int number, int count) {
+            for (int bit = count - 1; bit >= 0; bit--) {
+                bits = (bits << 1) | ((number >>> bit) & 1);
+                if (++waiting == 8) {
+                    packed.write(bits);
+                    bits = 0;
+                    waiting = 0;
+                }
+            }
+        }
+    }
+}

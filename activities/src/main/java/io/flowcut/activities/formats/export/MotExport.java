@@ -1,0 +1,277 @@
+package io.flowcut.activities.formats.export;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.LayeredMasks;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.workflows.video.Box;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The text files of MOTChallenge and MOTS: {@code VIDEO.txt} with a line for each object in each labelled frame. Frames and pixels count
+ * from 1. A class is the number of its line in {@link #NAMES}.
+ *
+ * <p>The seventh column of boxes is a score in a tracker's result, and in ground truth a flag that TrackEval cuts to an integer. No number is
+ * both, so these are two formats.
+ */
+public final class MotExport {
+    /** Not a .txt file, which tools would take for a sequence. */
+    public static final String NAMES = "classes.names";
+
+    private static final String ENDING = ".txt";
+    private static final String TRUTH = "gt.txt";
+
+    // The numbers that MOTS has fixed.
+    private static final int CAR = 1;
+    private static final int PEDESTRIAN = 2;
+    private static final int IGNORE = 10;
+    private static final long IGNORE_ID = 10_000;
+
+    private final Export export;
+    private final LabelledDataset dataset;
+    private final Map<Integer, String> categories;
+    private final List<String> names;
+    private final SortedSet<Integer> used = new TreeSet<>();
+    private boolean belowOne;
+
+    private interface Lines {
+        String of(MotExport export, int frame, List<SeenObject> objects, @Nullable Rle ignored);
+    }
+
+    private MotExport(Export export, List<String> names) {
+        this.export = export;
+        this.names = names;
+        dataset = export.dataset();
+        categories = dataset.categoryNames();
+    }
+
+    /** {@code frame,id,left,top,width,height,score,class,-1}; a crowd has the score 0, which marks a row to be ignored. */
+    static long writeBoxes(Export export) {
+        if (export.out().endsWith(TRUTH)) {
+            return writeGroundTruth(export);
+        }
+        MotExport mot = new MotExport(export, classNames(export));
+        long objects = mot.write((self, frame, seen, ignored) -> self.boxes(frame, seen, false));
+        if (mot.belowOne) {
+            export.notes()
+                    .add(
+                            "this is a tracker's result: as ground truth, TrackEval ignores rows with a score below 1; --format mot-gt writes ground truth");
+        }
+        mot.noteLimitsOfBoxes();
+        return objects;
+    }
+
+    /** {@code frame,id,left,top,width,height,1,class,1} in a sequence folder for each video, or in the one file that was named. */
+    static long writeGroundTruth(Export export) {
+        MotExport mot = new MotExport(export, classNames(export));
+        Lines lines = (self, frame, seen, ignored) -> self.boxes(frame, seen, true);
+        long objects = export.out().toString().endsWith(ENDING) ? mot.write(lines) : mot.writeSequences(lines);
+        if (mot.dataset.videos().stream()
+                .anyMatch(video -> mot.dataset.coverage(video).frames().count() < video.frames())) {
+            export.notes()
+                    .add("frames that were not labelled have no rows, so a tracker's boxes in them count as false");
+        }
+        mot.noteLimitsOfBoxes();
+        return objects;
+    }
+
+    private void noteLimitsOfBoxes() {
+        if (used.stream().anyMatch(number -> number > 1)) {
+            export.notes()
+                    .add("TrackEval's MOTChallenge reader takes class 1 alone; --no-classes gives it to all tracks");
+        }
+        if (dataset.videos().stream().anyMatch(video -> dataset.coverage(video).ignored() != null)) {
+            export.notes().add("objects outside the labelled region have no boxes; mots marks those pixels as ignored");
+        }
+    }
+
+    /** {@code frame id class height width counts}; crowds and the pixels that were not looked at are the ignore region. */
+    static long writeMasks(Export export) {
+        return new MotExport(export, motsNames(classNames(export))).write(MotExport::masks);
+    }
+
+    private static List<String> classNames(Export export) {
+        return export.dataset().categories().stream()
+                .map(VisFile.Category::name)
+                .distinct()
+                .toList();
+    }
+
+    /** Cars and people get their numbers in MOTS. So does a single other class, since TrackEval scores pedestrians alone. */
+    private static List<String> motsNames(List<String> classes) {
+        List<String> others = new ArrayList<>(classes);
+        List<String> names = new ArrayList<>();
+        names.add(CAR - 1, take(others, "car"));
+        names.add(
+                PEDESTRIAN - 1,
+                classes.size() == 1 && !others.isEmpty() ? others.remove(0) : take(others, "pedestrian|person"));
+        names.addAll(others);
+        if (names.size() >= IGNORE) {
+            names.add(IGNORE - 1, "ignore region");
+        }
+        return names;
+    }
+
+    /** Removes the first of some words from the names; where they have none of them, it is the first word. */
+    private static String take(List<String> names, String words) {
+        String name = names.stream()
+                .filter(one -> one.matches("(?i)" + words))
+                .findFirst()
+                .orElse(words.replaceFirst("\\|.*", ""));
+        names.remove(name);
+        return name;
+    }
+
+    private long write(Lines lines) {
+        requireOwnNames(ENDING);
+        long objects = export.toFileForEachVideo(ENDING, (video, folder, file) -> write(lines, video, folder, file));
+        writeNames();
+        return objects;
+    }
+
+    /** The layout that TrackEval and Datumaro read. Without labels.txt, readers would take all objects for pedestrians. */
+    private long writeSequences(Lines lines) {
+        requireOwnNames("");
+        OutputFolder folder = OutputFolder.ofExports(export.out());
+        long objects = 0;
+        for (LabelledVideo video : dataset.videos()) {
+            String name = video.fileName();
+            objects += write(lines, video, folder, name + "/gt/" + TRUTH);
+            folder.write(name + "/gt/labels.txt", lines(names));
+            folder.write(
+                    name + "/seqinfo.ini",
+                    lines(List.of(
+                            "[Sequence]",
+                            "name=" + name,
+                            // Datumaro refuses a file without these three. Labels have no frame rate, and count like a
+                            // folder of frames.
+                            "imDir=img1",
+                            "imExt=.jpg",
+                            "frameRate=25",
+                            "seqLength=" + video.frames(),
+                            "imWidth=" + video.width(),
+                            "imHeight=" + video.height())));
+        }
+        return objects;
+    }
+
+    private static byte[] lines(List<String> lines) {
+        return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    private void requireOwnNames(String ending) {
+        Set<String> files = new HashSet<>();
+        for (LabelledVideo video : dataset.videos()) {
+            if (!files.add(video.fileName())) {
+                throw badInput(video.name(), "another video goes to " + video.fileName() + ending + " as well");
+            }
+        }
+    }
+
+    private long write(Lines lines, LabelledVideo video, OutputFolder folder, String file) {
+        SeenObjects seen = new SeenObjects(dataset, video);
+        Rle ignored = dataset.coverage(video).ignored();
+        folder.write(file, out -> {
+            for (int frame : dataset.labelledFrames(video)) {
+                List<SeenObject> inFrame = seen.in(frame).stream()
+                        .sorted(Comparator.comparingLong(
+                                object -> object.track().id()))
+                        .toList();
+                out.write(lines.of(this, frame + 1, inFrame, ignored).getBytes(StandardCharsets.US_ASCII));
+            }
+        });
+        return seen.count();
+    }
+
+    private void writeNames() {
+        boolean folder = !export.out().toString().endsWith(ENDING);
+        if (dataset.classNames().isEmpty()) {
+            if (folder) {
+                // Those of an earlier export would name these tracks.
+                OutputFolder.of(export.out()).delete(NAMES);
+            }
+        } else if (folder) {
+            OutputFolder.ofExports(export.out()).write(NAMES, lines(names));
+        } else if (!used.isEmpty()) {
+            export.notes()
+                    .add(used.stream()
+                            .map(number -> number + " is " + names.get(number - 1))
+                            .collect(Collectors.joining(", ", "class ", "")));
+        }
+    }
+
+    private int classOf(SeenObject object) {
+        int number = names.indexOf(categories.get(object.track().category())) + 1;
+        used.add(number);
+        return number;
+    }
+
+    private String boxes(int frame, List<SeenObject> objects, boolean truth) {
+        StringBuilder lines = new StringBuilder();
+        for (SeenObject object : objects) {
+            Box box = object.mask().box();
+            double score = object.track().crowd()
+                    ? 0
+                    : truth ? 1 : Math.max(0.0001, object.track().score());
+            belowOne |= score > 0 && score < 1;
+            lines.append(String.format(
+                    Locale.ROOT,
+                    truth ? "%d,%d,%d,%d,%d,%d,%.0f,%d,1\n" : "%d,%d,%d,%d,%d,%d,%.4f,%d,-1\n",
+                    frame,
+                    object.track().id(),
+                    box.left() + 1,
+                    box.top() + 1,
+                    box.width(),
+                    box.height(),
+                    score,
+                    classOf(object)));
+        }
+        return lines.toString();
+    }
+
+    private String masks(int frame, List<SeenObject> objects, @Nullable Rle unseen) {
+        StringBuilder lines = new StringBuilder();
+        List<Rle> visible =
+                LayeredMasks.visible(objects.stream().map(SeenObject::mask).toList());
+        List<Rle> ignored = new ArrayList<>();
+        List<Rle> written = new ArrayList<>();
+        long ignoreId = IGNORE_ID;
+        for (int i = 0; i < objects.size(); i++) {
+            SeenObject object = objects.get(i);
+            ignoreId += object.track().id() == ignoreId ? 1 : 0;
+            if (object.track().crowd()) {
+                ignored.add(visible.get(i));
+            } else {
+                lines.append(line(frame, object.track().id(), classOf(object), visible.get(i)));
+                written.add(visible.get(i));
+            }
+        }
+        if (unseen != null) {
+            ignored.add(written.isEmpty() ? unseen : unseen.without(Rle.merge(written, false)));
+        }
+        return ignored.isEmpty() ? lines.toString() : lines + line(frame, ignoreId, IGNORE, Rle.merge(ignored, false));
+    }
+
+    private static String line(int frame, long id, int category, Rle mask) {
+        return mask.area() == 0
+                ? ""
+                : frame + " " + id + " " + category + " " + mask.height() + " " + mask.width() + " " + mask.compressed()
+                        + "\n";
+    }
+}

@@ -1,0 +1,57 @@
+package io.flowcut.activities.formats.export;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
+import io.flowcut.activities.objects.TrackMask;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Run lengths by themselves: a line of JSON for each mask. */
+final class RleExport extends JsonExport {
+    private record Line(
+            String video,
+            int frame,
+            String file,
+            long object,
+            int category,
+            @Nullable String categoryName,
+            double score,
+            int[] size,
+            String counts) {}
+
+    private RleExport(LabelledDataset dataset) {
+        super(dataset);
+    }
+
+    static long write(Export export) {
+        return export.toFile(new RleExport(export.dataset())::writeFile);
+    }
+
+    @Override
+    void content(JsonGenerator json) {
+        Map<Integer, String> classes = dataset.classNames();
+        json.setPrettyPrinter(new MinimalPrettyPrinter("\n"));
+        for (LabelledVideo video : dataset.videos()) {
+            List<String> names = dataset.frameNames(video);
+            tracks(video, track -> {
+                for (TrackMask mask : track.masks()) {
+                    RunLengths lengths = RunLengths.of(mask.mask());
+                    json.writePOJO(new Line(
+                            video.name(),
+                            mask.frame(),
+                            names.get(mask.frame()),
+                            track.id(),
+                            track.category(),
+                            classes.get(track.category()),
+                            track.score(),
+                            lengths.size(),
+                            lengths.counts()));
+                }
+            });
+        }
+    }
+}

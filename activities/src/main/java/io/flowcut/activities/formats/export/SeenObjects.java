@@ -1,0 +1,65 @@
+package io.flowcut.activities.formats.export;
+
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.Coverage;
+import java.awt.image.BufferedImage;
+import java.util.Comparator;
+import java.util.List;
+
+/** The objects of a video, as each of its frames shows them. */
+final class SeenObjects {
+    /** The colour that Ultralytics pads images with. */
+    private static final int GREY = 0x727272;
+
+    private final List<LabelledTrack> tracks;
+    private final MasksByFrame<LabelledTrack> masks;
+    private final Coverage coverage;
+
+    record SeenObject(LabelledTrack track, Rle mask) {}
+
+    SeenObjects(LabelledDataset dataset, LabelledVideo video) {
+        tracks = dataset.tracks(video);
+        coverage = dataset.coverage(video);
+        masks = new MasksByFrame<>(tracks, LabelledTrack::masks);
+    }
+
+    /** Large ones are first, so that they hide no others. */
+    List<SeenObject> in(int frame) {
+        return masks.at(frame).stream()
+                .map(seen -> new SeenObject(seen.track(), seen.mask().mask()))
+                .filter(object -> object.mask().area() > 0)
+                .sorted(Comparator.comparingLong(
+                                (SeenObject object) -> object.mask().area())
+                        .reversed())
+                .toList();
+    }
+
+    /** An image to train on: grey where nobody looked, since the objects there have no labels. What a person drew there stays. */
+    BufferedImage painted(BufferedImage image, int frame) {
+        Rle unseen = coverage.ignored();
+        if (unseen == null) {
+            return image;
+        }
+        for (SeenObject object : in(frame)) {
+            unseen = unseen.without(object.mask());
+        }
+        BufferedImage copy = DatasetImages.opaque(image);
+        unseen.forEachPixel(pixel -> copy.setRGB(pixel % copy.getWidth(), pixel / copy.getWidth(), GREY));
+        return copy;
+    }
+
+    /** How many are seen in a labelled frame. */
+    long count() {
+        return tracks.stream()
+                .filter(track -> track.masks().stream()
+                        .anyMatch(mask ->
+                                mask.mask().area() > 0 && coverage.frames().contains(mask.frame())))
+                .mapToLong(LabelledTrack::id)
+                .distinct()
+                .count();
+    }
+}

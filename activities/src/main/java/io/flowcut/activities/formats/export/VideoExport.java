@@ -1,0 +1,58 @@
+package io.flowcut.activities.formats.export;
+
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
+import io.flowcut.activities.output.Lettering;
+import io.flowcut.activities.output.MaskOverlay;
+import io.flowcut.activities.output.OutputFolder;
+import java.awt.image.BufferedImage;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** A video to look at: the frames with coloured masks and the numbers and classes of their tracks. */
+final class VideoExport {
+    private VideoExport() {}
+
+    static long write(Export export) {
+        return export.images()
+                .with(pictures -> export.toFileForEachVideo(
+                        ".mp4", (video, folder, file) -> write(export.dataset(), pictures, video, folder, file)));
+    }
+
+    private static long write(
+            LabelledDataset dataset, DatasetImages pictures, LabelledVideo video, OutputFolder output, String file) {
+        SeenObjects seen = new SeenObjects(dataset, video);
+        Map<Integer, String> classes = dataset.classNames();
+        try (WorkFolder work = new WorkFolder()) {
+            Path mp4 = work.path().resolve("video.mp4");
+            int[] labelled = dataset.labelledFrames(video);
+            double share =
+                    labelled.length < 2 ? 1 : (labelled.length - 1.0) / (labelled[labelled.length - 1] - labelled[0]);
+            try (DatasetImages.Frames frames = pictures.open(video);
+                    Mp4Writer writer = new Mp4Writer(
+                            mp4, video.width(), video.height(), share * frames.perSecond(), frames.pixelAspect())) {
+                for (int frame : labelled) {
+                    writer.add(paint(frames.read(frame), seen.in(frame), classes));
+                }
+            }
+            output.copy(mp4, file);
+        }
+        return seen.count();
+    }
+
+    private static BufferedImage paint(BufferedImage frame, List<SeenObject> objects, Map<Integer, String> classes) {
+        MaskOverlay overlay = new MaskOverlay(frame);
+        objects.forEach(object -> overlay.add((int) object.track().id(), object.mask()));
+        BufferedImage painted = overlay.paint();
+        Lettering letters = new Lettering(Math.max(9, painted.getHeight() / 32));
+        for (SeenObject object : objects) {
+            String text = object.track().id() + " "
+                    + classes.getOrDefault(object.track().category(), "");
+            letters.label(painted, text.strip(), object.mask().box());
+        }
+        return painted;
+    }
+}

@@ -1,0 +1,309 @@
+package io.flowcut.activities.formats.export;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackClass;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.Coverage;
+import io.flowcut.workflows.video.FrameRange;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a YouTube-VIS file as the YouTube-VIS API reads it: first every video, then every annotation; nothing is held
+ * in memory. Closing it completes the JSON.
+ */
+public final class YouTubeVisWriter implements AutoCloseable {
+    /** Writes and reads records, their names in snake case, as the elements of such a file. */
+    public static final JsonMapper ELEMENTS = JsonMapper.builder()
+            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+            .defaultPropertyInclusion(
+                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+            .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
+            // Reading the next masks of a track may meet a full disk, or a stop.
+            .disable(SerializationFeature.WRAP_EXCEPTIONS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
+
+    private final JsonGenerator json;
+    private final Map<String, Integer> categoryIds = new HashMap<>();
+    private boolean inAnnotations;
+    private long videos;
+    private long annotations;
+
+    private record Info(
+            String description,
+            String version,
+            @Nullable String labelledBy,
+            @Nullable String namedBy) {}
+
+    private record Category(int id, String name, String supercategory) {}
+
+    private record Video(
+            long id,
+            int width,
+            int height,
+            int length,
+            List<String> fileNames,
+            @Nullable String sourceVideo,
+            @Nullable List<Integer> frames,
+            @Nullable Integer firstFrame,
+            int @Nullable [] labelledFrames,
+            @Nullable Rle ignored) {}
+
+    /**
+     * The arrays hold a value for each frame: null where the object has no mask or an empty one.
+     *
+     * @param continued whether the track has an annotation in an earlier part of its video
+     * @param continues whether it has one in a later part
+     */
+    private record Annotation(
+            long id,
+            long videoId,
+            int categoryId,
+            int iscrowd,
+            double score,
+            long trackId,
+            @Nullable Boolean checked,
+            @Nullable Double classScore,
+            @Nullable Boolean continued,
+            @Nullable Boolean continues,
+            int width,
+            int height,
+            int length,
+            Iterable<@Nullable RunLengths> segmentations,
+            Iterable<@Nullable Long> areas,
+            Iterable<int @Nullable []> bboxes) {}
+
+    /** A mask as COCO and YouTube-VIS write it: [height, width] and compressed counts. */
+    public record RunLengths(int[] size, String counts) {
+        public static RunLengths of(Rle mask) {
+            return new RunLengths(new int[] {mask.height(), mask.width()}, mask.compressed());
+        }
+    }
+
+    /**
+     * Begins a file of labels.
+     *
+     * @param out closed with this writer
+     * @param description what the file is, in words
+     * @param labelledBy how the labels were made
+     * @param namedBy the model that gave the tracks their classes, if one did
+     */
+    public YouTubeVisWriter(
+            OutputStream out, String description, String labelledBy, @Nullable String namedBy, List<String> classes)
+            throws IOException {
+        this(ELEMENTS.createGenerator(out), description, labelledBy, namedBy, VisFile.Category.numbered(classes));
+    }
+
+    /** Begins a file of any dataset; the generator is one of {@link #ELEMENTS}. */
+    YouTubeVisWriter(
+            JsonGenerator json,
+            String description,
+            @Nullable String labelledBy,
+            @Nullable String namedBy,
+            List<VisFile.Category> categories)
+            throws IOException {
+        this.json = json;
+        categories.forEach(category -> categoryIds.putIfAbsent(category.name(), category.id()));
+        begin(json, description, labelledBy, namedBy, categories);
+        json.writeArrayFieldStart("videos");
+    }
+
+    /** Begins an object with what COCO and YouTube-VIS have in common. */
+    static void begin(
+            JsonGenerator json,
+            String description,
+            @Nullable String labelledBy,
+            @Nullable String namedBy,
+            List<VisFile.Category> categories)
+            throws IOException {
+
+        json.writeStartObject();
+        json.writePOJOField("info", new Info(description, "1.0", labelledBy, namedBy));
+        json.writePOJOField("licenses", List.of());
+        json.writePOJOField(
+                "categories",
+                categories.stream()
+                        .map(category -> new Category(category.id(), category.name(), "object"))
+                        .toList());
+    }
+
+    /** Appends a video; all come before the first annotation. Their ids count from 1. */
+    public void video(int width, int height, List<String> fileNames) throws IOException {
+        video(width, height, fileNames, Coverage.all(fileNames.size()));
+    }
+
+    /** The same for a video of which not all may have been looked at. */
+    public void video(int width, int height, List<String> fileNames, Coverage coverage) throws IOException {
+        int[] labelled = coverage.frames().count() == fileNames.size()
+                ? null
+                : coverage.frames().frames().toArray();
+        write(new Video(
+                ++videos, width, height, fileNames.size(), fileNames, null, null, null, labelled, coverage.ignored()));
+    }
+
+    /**
+     * Appends a part of a long video as a video of its own; all parts stand one after the other.
+     *
+     * @param firstFrame frames of the video before it
+     */
+    public void part(int width, int height, List<String> fileNames, int firstFrame) throws IOException {
+        write(new Video(++videos, width, height, fileNames.size(), fileNames, null, null, firstFrame, null, null));
+    }
+
+    /**
+     * Appends a segment of a video as a video of its own.
+     *
+     * @param frames index of each frame in the video that it was taken from
+     */
+    public void segment(int width, int height, List<String> fileNames, String sourceVideo, List<Integer> frames)
+            throws IOException {
+        write(new Video(++videos, width, height, fileNames.size(), fileNames, sourceVideo, frames, null, null, null));
+    }
+
+    private void write(Video video) throws IOException {
+        if (inAnnotations) {
+            throw new IllegalStateException("videos come before annotations");
+        }
+        json.writePOJO(video);
+    }
+
+    /** Appends all objects of a segment that was written before. */
+    public void objects(long videoId, Segment segment) throws IOException {
+        int id = 0;
+        for (Segment.SegmentObject object : segment.objects()) {
+            annotation(videoId, segment.frames().size(), object.asTrack(++id));
+        }
+    }
+
+    /**
+     * Appends an object of a video that was written before.
+     *
+     * @param length number of frames of the video; the frames of the track's masks lie below
+     */
+    public void annotation(long videoId, int length, Track track) throws IOException {
+        annotation(videoId, new FrameRange(0, length), track, false);
+    }
+
+    /**
+     * Appends an object of a video that was written before.
+     *
+     * @param part the frames of the track that this video consists of
+     * @param checked whether a person checked it
+     */
+    public void annotation(long videoId, FrameRange part, Track track, boolean checked) throws IOException {
+        int category = Objects.requireNonNull(categoryIds.get(track.className()), track.className());
+        TrackClass named = track.named();
+        Rle first = track.masks().get(0).mask();
+        LabelledTrack labelled = new LabelledTrack(track.id(), category, track.score(), false, track.masks());
+        annotation(
+                videoId,
+                part,
+                first.width(),
+                first.height(),
+                labelled,
+                checked ? true : null,
+                named == null ? null : named.score());
+    }
+
+    /** Appends an object of any dataset. */
+    public void annotation(long videoId, int length, int width, int height, LabelledTrack track) throws IOException {
+        annotation(videoId, new FrameRange(0, length), width, height, track, null, null);
+    }
+
+    private void annotation(
+            long videoId,
+            FrameRange part,
+            int width,
+            int height,
+            LabelledTrack track,
+            @Nullable Boolean checked,
+            @Nullable Double classScore)
+            throws IOException {
+        beginAnnotations();
+        List<TrackMask> masks = track.masks();
+        json.writePOJO(new Annotation(
+                ++annotations,
+                videoId,
+                track.category(),
+                track.crowd() ? 1 : 0,
+                track.score(),
+                track.id(),
+                checked,
+                classScore,
+                TrackMask.before(masks, part.first()) > 0 ? true : null,
+                TrackMask.before(masks, part.end()) < masks.size() ? true : null,
+                width,
+                height,
+                part.size(),
+                byFrame(masks, part, RunLengths::of),
+                byFrame(masks, part, Rle::area),
+                byFrame(masks, part, Rle::boundingBox)));
+    }
+
+    /** A value for each frame, made when it is written. */
+    private static <T> Iterable<@Nullable T> byFrame(List<TrackMask> masks, FrameRange part, Function<Rle, T> value) {
+        return () -> new Iterator<@Nullable T>() {
+            private final Iterator<TrackMask> rest = masks.listIterator(TrackMask.before(masks, part.first()));
+            private @Nullable TrackMask coming = rest.hasNext() ? rest.next() : null;
+            private int frame = part.first();
+
+            @Override
+            public boolean hasNext() {
+                return frame < part.end();
+            }
+
+            @Override
+            public @Nullable T next() {
+                TrackMask mask = coming;
+                frame++;
+                if (mask == null || mask.frame() >= frame) {
+                    return null;
+                }
+                coming = rest.hasNext() ? rest.next() : null;
+                return mask.mask().area() > 0 ? value.apply(mask.mask()) : null;
+            }
+        };
+    }
+
+    private void beginAnnotations() throws IOException {
+        if (!inAnnotations) {
+            json.writeEndArray();
+            json.writeArrayFieldStart("annotations");
+            inAnnotations = true;
+        }
+    }
+
+    /** Number of videos so far. */
+    public long videos() {
+        return videos;
+    }
+
+    /** Ends the file. */
+    @Override
+    public void close() throws IOException {
+        if (!json.isClosed()) {
+            beginAnnotations();
+            json.writeEndArray();
+            json.writeEndObject();
+            json.close();
+        }
+    }
+}

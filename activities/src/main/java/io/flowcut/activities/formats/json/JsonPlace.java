@@ -1,0 +1,84 @@
+package io.flowcut.activities.formats.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.List;
+
+/**
+ * A value in a JSON file. Whatever is not as it must be is a BadInput that names the file, the place as a path such as
+ * {@code annotations[3].segmentations[0].counts}, and the cause.
+ *
+ * @param source the file
+ * @param path empty for a value that is the whole file
+ */
+public record JsonPlace(String source, String path, JsonNode value) {
+    /** Below this a double holds every whole number. */
+    private static final double EXACT = 1L << 53;
+
+    /** A field of the object that is here; it need not be there. */
+    public JsonPlace get(String field) {
+        if (!value.isObject()) {
+            throw problem("an object was expected");
+        }
+        return new JsonPlace(source, path.isEmpty() ? field : path + "." + field, value.path(field));
+    }
+
+    public boolean isMissing() {
+        return value.isMissingNode();
+    }
+
+    public boolean isNull() {
+        return value.isNull();
+    }
+
+    /** The elements of the list that must be here. */
+    public List<JsonPlace> elements() {
+        if (!value.isArray()) {
+            throw problem("a list was expected");
+        }
+        return new ComputedList<>(value.size(), i -> new JsonPlace(source, path + "[" + i + "]", value.get(i)));
+    }
+
+    /** A whole number of an allowed range; some tools write 1 as 1.0. */
+    public long whole(long least, long most) {
+        boolean isWhole = value.isIntegralNumber()
+                ? value.canConvertToLong()
+                : value.isNumber() && Math.abs(value.asDouble()) < EXACT && value.asDouble() % 1 == 0;
+        if (isWhole && value.asLong() >= least && value.asLong() <= most) {
+            return value.asLong();
+        }
+        throw problem("must be a whole number from " + least + " to " + most);
+    }
+
+    /** Any number that is finite. */
+    public double finite() {
+        if (value.isNumber() && Double.isFinite(value.asDouble())) {
+            return value.asDouble();
+        }
+        throw problem("must be a finite number");
+    }
+
+    /** Yes or no, as true and false or as 1 and 0. */
+    public boolean flag() {
+        return value.isBoolean() ? value.asBoolean() : whole(0, 1) == 1;
+    }
+
+    public String text() {
+        if (!value.isTextual()) {
+            throw problem("must be a text");
+        }
+        return value.asText();
+    }
+
+    /** The error of the value that is here. */
+    public FlowCutException problem(String cause) {
+        String text = value.isMissingNode() ? "missing" : value.isValueNode() ? cause + ", not " + shown() : cause;
+        return FlowCutException.badInput(source, path.isEmpty() ? text : path + ": " + text);
+    }
+
+    private String shown() {
+        String text = value.asText();
+        return text.length() > 40 ? text.substring(0, 40) + "..." : text;
+    }
+}

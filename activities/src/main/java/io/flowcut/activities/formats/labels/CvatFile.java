@@ -1,0 +1,150 @@
+package io.flowcut.activities.formats.labels;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import io.flowcut.activities.formats.labels.CvatTask.CvatTrack;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Annotations as "CVAT for video 1.1", the XML file or the zip around it, of a task, a job or a project.
+ *
+ * @param labels the label list of the task or project, in order
+ * @param unread tracks whose shapes cover no area, a line of text for each
+ */
+public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> unread) {
+    private static final Set<String> UPLOADED = Set.of("auto", "file");
+    private static final String EXPORT = "export the task from CVAT as \"CVAT for video 1.1\"";
+
+    /**
+     * Reads a file.
+     *
+     * @throws FlowCutException of type BadInput that names the place when it is no such file
+     */
+    public static CvatFile read(Path file) {
+        return new Parser(file).parse();
+    }
+
+    /** Shows each element as it begins, with the names of those that are open, itself last. What describes the tasks goes to {@code meta}. */
+    static void walk(Path file, CvatMeta meta, BiConsumer<List<String>, CvatElement> visitor) {
+        XMLInputFactory factory = XmlNode.factory();
+        List<String> open = new ArrayList<>();
+        StringBuilder text = new StringBuilder();
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            in.mark(2);
+            boolean zipped = in.read() == 'P' && in.read() == 'K';
+            in.reset();
+            XMLStreamReader xml = factory.createXMLStreamReader(zipped ? annotations(file, in) : in);
+            while (xml.hasNext()) {
+                switch (xml.next()) {
+                    case XMLStreamConstants.START_ELEMENT -> {
+                        open.add(xml.getLocalName());
+                        text.setLength(0);
+                        if (isInMeta(open)) {
+                            meta.begin(open.get(open.size() - 2), xml.getLocalName());
+                        }
+                        visitor.accept(open, new CvatElement(file, xml));
+                    }
+                    case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> text.append(xml.getText());
+                    case XMLStreamConstants.END_ELEMENT -> {
+                        if (isInMeta(open)) {
+                            meta.end(open.get(open.size() - 2), text.toString(), new CvatElement(file, xml));
+                        }
+                        open.remove(open.size() - 1);
+                    }
+                    default -> {}
+                }
+            }
+        } catch (XMLStreamException e) {
+            String cause = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
+            throw badInput(file.toString(), "not XML that CVAT writes: " + cause);
+        } catch (IOException e) {
+            throw badInput(file.toString(), "cannot be read: " + e.getMessage());
+        }
+    }
+
+    private static boolean isInMeta(List<String> open) {
+        return open.size() > 2 && open.get(1).equals("meta");
+    }
+
+    private static InputStream annotations(Path file, InputStream in) throws IOException {
+        ZipInputStream zip = new ZipInputStream(in);
+        for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+            String name = entry.getName().substring(entry.getName().lastIndexOf('/') + 1);
+            // macOS puts a file of its own beside each, with "._" before the name.
+            if (name.endsWith(".xml") && !name.startsWith(".")) {
+                return zip;
+            }
+        }
+        throw badInput(file.toString(), "holds no XML file; " + EXPORT);
+    }
+
+    private static final class Parser {
+        private final Path file;
+
+        private final CvatMeta meta = new CvatMeta();
+        private final List<String> unread = new ArrayList<>();
+        private @Nullable CvatTrack track;
+        private boolean isUnread;
+
+        Parser(Path file) {
+            this.file = file;
+        }
+
+        CvatFile parse() {
+            walk(file, meta, this::begin);
+            List<CvatTask> tasks = meta.tasks();
+            if (tasks.isEmpty()) {
+                throw badInput(file.toString(), "no tracks; " + EXPORT);
+            }
+            return new CvatFile(tasks, meta.labels(), unread);
+        }
+
+        private void begin(List<String> open, CvatElement element) {
+            String section = open.size() > 1 ? open.get(1) : "";
+            if (section.equals("image")) {
+                throw element.broken("\"CVAT for images\", which cuts tracks into single frames; " + EXPORT);
+            }
+
+            if (section.equals("track") && open.size() == 2) {
+                int group = element.find("group_id").isPresent() ? element.whole("group_id") : 0;
+                boolean uploaded =
+                        element.find("source").filter(UPLOADED::contains).isPresent();
+                track = new CvatTrack(element.text("label"), group, uploaded, new TreeMap<>());
+                isUnread = false;
+                meta.add(track, element);
+            }
+            if (section.equals("track") && open.size() == 3) {
+                shape(element, Objects.requireNonNull(track));
+            }
+        }
+
+        private void shape(CvatElement element, CvatTrack of) {
+            Optional<CvatShape> shape = CvatShape.read(element);
+            shape.ifPresent(here -> of.shapes().put(element.whole("frame"), here));
+            if (shape.isEmpty() && !isUnread) {
+                isUnread = true;
+                unread.add("line " + element.line() + ": a " + element.name() + " with the label \"" + of.label()
+                        + "\" covers no area, and is left out");
+            }
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.flowcut.activities.formats.labels;
+
+import io.flowcut.workflows.config.ClassNames;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * CVAT's XML for video or for images. Of a track only the keyframes count, since CVAT draws the shapes between them without looking at the
+ * frames. Shapes of one group are one object, which has the number of the group; other tracks count on from there.
+ */
+final class CvatLabels implements LabelReader {
+    private final LabelFile file;
+    private final CvatMeta meta = new CvatMeta();
+    private int groups;
+    private boolean hasTracks;
+
+    CvatLabels(LabelFile file) {
+        this.file = file;
+        List<CvatTask.CvatTrack> last = new ArrayList<>();
+        CvatFile.walk(file.path(), meta, (open, element) -> {
+            groups = Math.max(groups, group(element));
+            if (open.size() == 2 && element.name().equals("track")) {
+                hasTracks = true;
+                last.add(0, new CvatTask.CvatTrack("", 0, false, new TreeMap<>()));
+                meta.add(last.get(0), element);
+            } else if (open.size() == 3
+                    && open.get(1).equals("track")
+                    && last.get(0).shapes().isEmpty()) {
+                // The first frames of the tracks tell how a project counts its frames.
+                CvatShape.read(element).ifPresent(shape -> last.get(0).shapes().put(element.whole("frame"), shape));
+            }
+        });
+        meta.tasks();
+    }
+
+    private static int group(CvatElement element) {
+        return element.find("group_id").isPresent() ? element.whole("group_id") : 0;
+    }
+
+    @Override
+    public LabelFormat format() {
+        return LabelFormat.CVAT;
+    }
+
+    @Override
+    public List<String> variant() {
+        return List.of(hasTracks ? "the keyframes of tracks" : "for images");
+    }
+
+    @Override
+    public List<String> classes() {
+        return meta.labels().stream()
+                .filter(name -> !name.equals(ClassNames.CHECK))
+                .toList();
+    }
+
+    @Override
+    public OptionalInt firstFrame() {
+        return hasTracks ? OptionalInt.of(0) : OptionalInt.empty();
+    }
+
+    @Override
+    public boolean marksOutside() {
+        return hasTracks;
+    }
+
+    @Override
+    public void read(LabelSink sink) {
+        List<Shapes> shapes = new ArrayList<>(List.of(element -> {}));
+        CvatFile.walk(file.path(), new CvatMeta(), (open, element) -> {
+            if (open.size() == 2) {
+                shapes.get(0).end();
+                shapes.set(
+                        0,
+                        switch (element.name()) {
+                            case "track" -> new TrackShapes(element, sink);
+                            case "image" -> new ImageShapes(element, sink);
+                            default -> other -> {};
+                        });
+            } else if (open.size() == 3) {
+                shapes.get(0).accept(element);
+            }
+        });
+        shapes.get(0).end();
+    }
+
+    /** Takes the shapes of one track or one image. */
+    private interface Shapes {
+        void accept(CvatElement element);
+
+        default void end() {}
+    }
+
+    private final class ImageShapes implements Shapes {
+        private final Label.Image image;
+        private final LabelSink sink;
+        private final Map<List<?>, Label> grouped = new LinkedHashMap<>();
+
+        ImageShapes(CvatElement of, LabelSink sink) {
+            this.sink = sink;
+            image = Label.Image.named(of.text("name"), of.whole("width"), of.whole("height"));
+            sink.accept(file, Label.of(image));
+        }
+
+        @Override
+        public void accept(CvatElement element) {
+            Optional<Label> label =
+                    shape(element, image, sink).map(shape -> new Label(image, null, category(element), shape));
+            if (label.isPresent() && group(element) > 0) {
+                grouped.merge(
+                        List.of(group(element), element.find("label")),
+                        label.get(),
+                        (one, other) -> new Label(
+                                image, null, one.category(), one.shape().with(other.shape())));
+            } else {
+                label.ifPresent(single -> sink.accept(file, single));
+            }
+        }
+
+        @Override
+        public void end() {
+            grouped.values().forEach(label -> sink.accept(file, label));
+        }
+    }
+
+    private static @Nullable String category(CvatElement element) {
+        return element.find("label")
+                .filter(name -> !name.equals(ClassNames.CHECK))
+                .orElse(null);
+    }
+
+    private final class TrackShapes implements Shapes {
+        private final Label.Image video;
+        private final long identity;
+        private final @Nullable String category;
+        private final LabelSink sink;
+        private int first;
+        private int keyframes;
+
+        TrackShapes(CvatElement track, LabelSink sink) {
+            this.sink = sink;
+            Label.Image task = meta.video(track);
+            video = new Label.Image(file.name() + "/" + task.name(), task.frame(), task.width(), task.height());
+            identity = group(track) > 0 ? group(track) : groups + 1L + track.whole("id");
+            category = category(track);
+        }
+
+        @Override
+        public void accept(CvatElement element) {
+            if (keyframes > 0 && !element.flag("keyframe", true)) {
+                return;
+            }
+            int frame = element.whole("frame") - video.frame();
+            Optional<Shape> shape = element.flag("outside", false)
+                    ? Optional.of(Shape.of(Shape.Kind.OUTSIDE))
+                    : shape(element, video, sink);
+            shape.ifPresent(here -> {
+                first = keyframes++ == 0 ? frame : first;
+                // An object that was drawn only once is also looked for in the frames before.
+                if (keyframes == 2 && first > 0) {
+                    give(first - 1, Shape.of(Shape.Kind.OUTSIDE));
+                }
+                give(frame, here);
+            });
+        }
+
+        private void give(int frame, Shape shape) {
+            sink.accept(
+                    file,
+                    new Label(
+                            new Label.Image(video.name(), Math.max(0, frame), video.width(), video.height()),
+                            identity,
+                            category,
+                            shape));
+        }
+    }
+
+    /** Empty for lines, skeletons and tags. */
+    private static Optional<Shape> shape(CvatElement element, Label.Image image, LabelSink sink) {
+        if (element.name().equals("points")) {
+            double[] points = element.coordinates(element.text("points"), ";,");
+            if (points.length % 2 != 0) {
+                throw element.broken("a point needs x and y");
+            }
+            return Optional.of(Shape.of(Shape.Kind.POINTS, points));
+        }
+        Optional<CvatShape> read = CvatShape.read(element);
+        if (read.isEmpty() && !element.name().matches("tag|attribute")) {
+            sink.leaveOut(Shape.NO_AREA);
+        }
+        return read.map(CvatShape::area).map(area -> {
+            if (area instanceof CvatShape.Polygon polygon) {
+                Shape drawn = Shape.ofPolygons(List.of(polygon.corners()));
+                return element.name().equals("box") ? Shape.of(Shape.Kind.BOX, drawn.bounds()) : drawn;
+            }
+            if (image.width() == 0 || (long) image.width() * image.height() > 1 << 27) {
+                throw element.broken("a mask, but the file does not give a usable size of its frames");
+            }
+            return Shape.of(area.mask(image.width(), image.height()));
+        });
+    }
+}

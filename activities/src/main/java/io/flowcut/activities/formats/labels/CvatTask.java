@@ -1,0 +1,90 @@
+package io.flowcut.activities.formats.labels;
+
+import io.flowcut.activities.track.VideoTracks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A task of CVAT, or one job of it, and what was drawn in it.
+ *
+ * @param names what its video may be called, the surest first: the name of its file, then that of the task; none for a job
+ * @param exported whether CVAT wrote it, and not FlowCut
+ * @param shown the frames that it shows; empty where the file does not say, which stands for all
+ * @param width width of a frame; 0 where the file does not say
+ * @param height height of a frame; 0 where the file does not say
+ */
+public record CvatTask(
+        List<String> names,
+        boolean exported,
+        Optional<CvatFrames> shown,
+        int width,
+        int height,
+        List<CvatTrack> tracks) {
+    /** A copy of a video has its shape but for the rounding of its sides, which encoders do to as many as 16 pixels. */
+    private static final double SAME_SHAPE = 0.04;
+
+    /** No copy of a video is larger. */
+    private static final long MOST_PIXELS = 1L << 27;
+
+    /**
+     * A track.
+     *
+     * @param group the number that FlowCut gave it, or that of parts that a person grouped; 0 for none
+     * @param uploaded whether it is as it was uploaded; CVAT gives a track another source when a person edits it
+     * @param shapes by frame; empty where the track is of a kind that cannot be read
+     */
+    public record CvatTrack(String label, int group, boolean uploaded, NavigableMap<Integer, CvatShape> shapes) {
+        CvatTrack with(NavigableMap<Integer, CvatShape> others) {
+            return new CvatTrack(label, group, uploaded, others);
+        }
+
+        /** Whether a shape of it is a polygon as FlowCut writes them, which nobody touched. */
+        public boolean looksUntouched(CvatShape shape) {
+            return uploaded
+                    && shape.layer() == 0
+                    && shape.area() instanceof CvatShape.Polygon polygon
+                    && polygon.isOnHalfPixels();
+        }
+    }
+
+    /** Whether it may have tracks that FlowCut wrote. */
+    public boolean hasNumbers() {
+        return tracks.stream().anyMatch(track -> track.group() > 0);
+    }
+
+    /** Whether its frames are those of a video, or a smaller or larger copy of them. */
+    public boolean hasShapeOf(VideoTracks video) {
+        return width == 0
+                || ((long) width * height <= MOST_PIXELS
+                        && Math.abs((double) height * video.width() / width / video.height() - 1) <= SAME_SHAPE);
+    }
+
+    /** The task in the pixels of a video whose shape it has. */
+    public CvatTask at(VideoTracks video) {
+        if (width == 0 || (width == video.width() && height == video.height())) {
+            return this;
+        }
+        double x = (double) video.width() / width;
+        double y = (double) video.height() / height;
+        List<CvatTrack> scaled = new ArrayList<>();
+        for (CvatTrack track : tracks) {
+            NavigableMap<Integer, CvatShape> shapes = new TreeMap<>(track.shapes());
+            shapes.replaceAll((frame, shape) -> shape.scaled(x, y));
+            scaled.add(track.with(shapes));
+        }
+        return new CvatTask(names, exported, shown, video.width(), video.height(), scaled);
+    }
+
+    public CvatFrames frames(VideoTracks video) {
+        return shown.orElseGet(() -> new CvatFrames(0, 1, video.frames()));
+    }
+
+    /** What people call it. */
+    @Override
+    public String toString() {
+        return names.isEmpty() ? "a job" : "\"" + names.get(names.size() - 1) + "\"";
+    }
+}

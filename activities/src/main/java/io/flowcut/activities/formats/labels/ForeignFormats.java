@@ -1,0 +1,74 @@
+package io.flowcut.activities.formats.labels;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Recognises formats that FlowCut does not read, so that they are refused by name and never taken for a similar one. */
+final class ForeignFormats {
+    private record Layout(Pattern path, String name) {
+        Layout(String path, String name) {
+            this(Pattern.compile("(?s)(.*/)?(" + path + ")"), name);
+        }
+    }
+
+    private static final List<Layout> LAYOUTS = List.of(
+            new Layout("label_0?2/[^/]*\\.txt|(instance|semantic(_rgb)?)/[^/]*\\.png", "KITTI labels"),
+            new Layout("labelTxt/[^/]*\\.txt", "DOTA labels"),
+            new Layout("wider_face_split/[^/]*", "WIDER FACE labels"),
+            new Layout("[^/]*annotations-bbox\\.csv", "Open Images labels"),
+            new Layout("gtFine/.*", "Cityscapes labels"),
+            new Layout("(train|val|test|default)annot/[^/]*\\.png", "CamVid masks of classes"),
+            new Layout("SegmentationClass/.*", "Pascal VOC masks of classes, without SegmentationObject"),
+            new Layout(
+                    "task-\\d+-annotation-\\d+-by-[^/]*",
+                    "Label Studio's brush masks, which do not name their images"));
+
+    private ForeignFormats() {}
+
+    /** By the layout of its folders. */
+    static Optional<String> ofPath(LabelFile file) {
+        return LAYOUTS.stream()
+                .filter(layout -> layout.path.matcher(file.name()).matches())
+                .map(Layout::name)
+                .findFirst();
+    }
+
+    /** @param keys those of the top object, or of the first element where the file is a list */
+    static Optional<String> ofJson(Set<String> keys, boolean list) {
+        String name;
+        if (keys.containsAll(Set.of("items", "categories"))) {
+            name = "Datumaro's own JSON";
+        } else if (keys.containsAll(Set.of("image", "annotations"))) {
+            name = list ? "CreateML JSON" : "Segment Anything's JSON";
+        } else if (list && keys.contains("x_min")) {
+            name = "supervision's JSON of detections";
+        } else if (list && keys.contains("category_id")) {
+            name = "COCO results, which do not name their images";
+        } else if (list
+                && keys.contains("id")
+                && Stream.of("data", "image", "video").anyMatch(keys::contains)) {
+            name = "Label Studio's own JSON";
+        } else {
+            return Optional.empty();
+        }
+        return Optional.of(name);
+    }
+
+    /** @param headings those of a table in lower case; empty where it has none */
+    static Optional<String> ofTable(List<String> headings) {
+        if (headings.contains("annotation_id") && headings.contains("annotator")) {
+            return Optional.of("Label Studio's CSV");
+        }
+        boolean otherOrder = headings.size() >= 6 && headings.get(0).matches("x|x_?min|x1|left|(track(er)?[ _]?)?id");
+        boolean otherBox = headings.size() >= 6
+                && headings.subList(0, 6).stream()
+                        .anyMatch(name -> name.matches("x_?max|x2|xbr|right|cx|x_?cent(er|re)"));
+        return otherOrder || otherBox
+                ? Optional.of("a table with the columns " + String.join(", ", headings.subList(0, 6))
+                        + ", where MOTChallenge has frame, id, left, top, width, height")
+                : Optional.empty();
+    }
+}

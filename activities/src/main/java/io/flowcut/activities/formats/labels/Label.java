@@ -1,0 +1,42 @@
+package io.flowcut.activities.formats.labels;
+
+import io.flowcut.workflows.config.ClassNames;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a file says of one object in one image.
+ *
+ * @param identity the same for one object through its video; null where the file has none
+ * @param category the name of its class; null where the file has none
+ */
+public record Label(
+        Image image, @Nullable Long identity, @Nullable String category, Shape shape) {
+    public Label {
+        category = category == null || category.isBlank() || category.equals(ClassNames.NONE) ? null : category;
+    }
+
+    /** Tells of an image, whether it has objects or not. */
+    static Label of(Image image) {
+        return new Label(image, null, null, Shape.of(Shape.Kind.NONE));
+    }
+
+    /**
+     * An image as its labels name it.
+     *
+     * @param name a path with slashes: that of the image, or that of its video if it has a frame number
+     * @param frame its number as the file has it; -1 where only the name tells
+     * @param width in the units of the coordinates: 1 where these are normalised, and 0 where the file does not say
+     */
+    public record Image(String name, int frame, int width, int height) {
+        /** The longest side that a file may give. */
+        static final int LARGEST = 1 << 15;
+
+        static Image named(String name, int width, int height) {
+            return new Image(name.replace('\\', '/'), -1, width, height);
+        }
+
+        public boolean normalised() {
+            return width == 1 && height == 1;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.flowcut.activities.formats.labels;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.formats.json.JsonFile;
+import io.flowcut.activities.formats.json.JsonPlace;
+import io.flowcut.activities.image.FrameSize;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Parses the JSON file of one image, as LabelMe, X-AnyLabeling and supervision write it. */
+final class LabelMeJson {
+    private LabelMeJson() {}
+
+    static LabelMeLabels.Page read(LabelFile file) {
+        JsonPlace root;
+        try (JsonParser parser = JsonFile.parser(new ByteArrayInputStream(file.bytes()))) {
+            root = new JsonPlace(file.toString(), "", parser.readValueAsTree());
+        } catch (IOException e) {
+            throw file.unreadable(e);
+        }
+        int width = side(root.get("imageWidth"));
+        int height = side(root.get("imageHeight"));
+        List<LabelMeLabels.Part> parts = new ArrayList<>();
+        List<String> unread = new ArrayList<>();
+        for (JsonPlace shape : root.get("shapes").elements()) {
+            JsonPlace group = shape.get("group_id");
+            Long number = group.isMissing() || group.isNull() ? null : Long.valueOf(group.whole(0, Long.MAX_VALUE));
+            String label = shape.get("label").text().strip();
+            shape(shape, width, height)
+                    .ifPresentOrElse(
+                            read -> parts.add(new LabelMeLabels.Part(label, number, read)),
+                            () -> unread.add(
+                                    kind(shape).matches("polygon|line|linestrip")
+                                            ? Shape.NO_AREA
+                                            : "shapes of an unknown type"));
+        }
+        return new LabelMeLabels.Page(root.value().path("imagePath").asText(""), width, height, parts, unread);
+    }
+
+    private static String kind(JsonPlace shape) {
+        JsonNode type = shape.value().path("shape_type");
+        return type.isTextual() ? type.asText().strip().toLowerCase(Locale.ROOT) : "polygon";
+    }
+
+    private static int side(JsonPlace side) {
+        return side.isMissing() || side.isNull() ? 0 : (int) side.whole(0, Label.Image.LARGEST);
+    }
+
+    private static Optional<Shape> shape(JsonPlace shape, int width, int height) {
+        JsonPlace list = shape.get("points");
+        double[] points = list.elements().stream()
+                .flatMapToDouble(point -> {
+                    if (point.elements().size() != 2) {
+                        throw point.problem("expected x and y");
+                    }
+                    return point.elements().stream().mapToDouble(JsonPlace::finite);
+                })
+                .toArray();
+        String kind = kind(shape);
+        if (points.length < (kind.startsWith("point") ? 2 : 4)) {
+            return Optional.empty();
+        }
+        double[] box = Shape.of(Shape.Kind.POINTS, points).bounds();
+        return switch (kind) {
+            case "polygon" ->
+                Optional.of(points).filter(Shape::isPolygon).map(corners -> Shape.ofPolygons(List.of(corners)));
+            // The box of an oriented rectangle leaves it to SAM to find the object in it.
+            case "rectangle", "oriented_rectangle", "rotation" -> Optional.of(Shape.of(Shape.Kind.BOX, box));
+            case "circle" -> Optional.of(circle(points));
+            case "point", "points" -> Optional.of(Shape.of(Shape.Kind.POINTS, points));
+            case "mask" -> Optional.of(mask(shape.get("mask"), (int) box[0], (int) box[1], width, height));
+            default -> Optional.empty();
+        };
+    }
+
+    /** @param points the centre, and a point on the circle */
+    private static Shape circle(double[] points) {
+        double radius = Math.hypot(points[2] - points[0], points[3] - points[1]);
+        return Shape.ofPolygons(List.of(Shape.ellipse(points[0], points[1], radius, radius)));
+    }
+
+    /** @param png the pixels of the mask's box, in Base64 */
+    private static Shape mask(JsonPlace png, int left, int top, int width, int height) {
+        if (width == 0 || height == 0 || (long) width * height > FrameSize.MOST_PIXELS) {
+            throw png.problem("a mask needs a usable imageWidth and imageHeight");
+        }
+        byte[] content;
+        try {
+            content = Base64.getMimeDecoder().decode(png.text());
+        } catch (IllegalArgumentException e) {
+            throw png.problem("must be a PNG in Base64");
+        }
+        return Shape.of(PngLabels.foreground(
+                png.source() + ": " + png.path(), content, left, top, new FrameSize(width, height)));
+    }
+}

@@ -1,0 +1,135 @@
+package io.flowcut.activities.formats.labels;
+
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.formats.labels.ReadOptions.Variant;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The labels that a user has named, in any of the {@linkplain LabelFormat formats}: the one way to read other tools' files. */
+public final class LabelSet {
+    private final LabelFolder folder;
+    private final ReadOptions options;
+    private final StepProgress progress;
+    private final List<LabelReader> readers;
+    private final LabelImages images;
+    private final LabelSummary.Counter counter = new LabelSummary.Counter();
+
+    private LabelSet(LabelFolder folder, ReadOptions options, Predicate<Location> isVideo, StepProgress progress) {
+        this.folder = folder;
+        this.options = options;
+        this.progress = progress;
+        readers = new LabelFormats(folder, options, isVideo, progress).readers();
+        images = new LabelImages(folder);
+    }
+
+    /**
+     * Opens labels for as long as some work with them takes.
+     *
+     * @param isVideo whether a folder holds frames, which are then never taken for masks
+     * @throws FlowCutException of type BadInput when there are no labels, labels of several formats, or malformed ones
+     */
+    public static <T> T with(
+            Storage storage,
+            Location labels,
+            ReadOptions options,
+            Predicate<Location> isVideo,
+            StepProgress progress,
+            Function<LabelSet, T> work) {
+        try (LabelFolder folder = new LabelFolder(storage, labels, progress)) {
+            try {
+                return work.apply(new LabelSet(folder, options, isVideo, progress));
+            } catch (FlowCutException e) {
+                throw folder.ofOriginals(e);
+            }
+        }
+    }
+
+    public LabelFolder folder() {
+        return folder;
+    }
+
+    public LabelFormat format() {
+        return readers.get(0).format();
+    }
+
+    /** The classes that the labels list, in their order; empty where they have no list. */
+    public List<String> classes() {
+        return readers.stream()
+                .flatMap(reader -> reader.classes().stream())
+                .filter(name -> !name.isBlank())
+                .distinct()
+                .toList();
+    }
+
+    /** The number of a video's first frame, where the format or the labels define it. */
+    public OptionalInt firstFrame() {
+        return readers.get(0).firstFrame();
+    }
+
+    /** Whether tracks say themselves where they end. */
+    public boolean marksOutside() {
+        return readers.get(0).marksOutside();
+    }
+
+    /** Hands over all labels, in no particular order of frames. What the readers leave out is {@linkplain #counter counted}. */
+    public void read(BiConsumer<LabelFile, Label> labels) {
+        StepProgress read = progress.tally("labels read");
+        LabelSink sink = new LabelSink() {
+            @Override
+            public void accept(LabelFile file, Label label) {
+                labels.accept(file, asChosen(label));
+                read.finished(0);
+            }
+
+            @Override
+            public void leaveOut(String reason) {
+                counter.leaveOut(reason, 1);
+            }
+        };
+        readers.forEach(reader -> reader.read(sink));
+    }
+
+    private Label asChosen(Label label) {
+        Shape shape = label.shape();
+        return new Label(
+                label.image(),
+                options.has(Variant.NO_IDENTITIES) && !marksOutside() ? null : label.identity(),
+                label.category(),
+                options.has(Variant.BOXES) && shape.kind() == Shape.Kind.POLYGONS
+                        ? Shape.of(Shape.Kind.BOX, shape.bounds())
+                        : shape);
+    }
+
+    /** The image that a label was drawn on; empty where it does not lie near the label's file. */
+    public Optional<LabelFile> image(LabelFile file, Label.Image image) {
+        return switch (format()) {
+            case YOLO, LABELME, VOC -> images.namedLike(file);
+            case COCO, YTVIS, CVAT -> image.frame() < 0 ? images.namedIn(file, image.name()) : Optional.empty();
+            case MOT, PNG -> Optional.empty();
+        };
+    }
+
+    /** The caller counts the labels that it uses, and those that it leaves out. */
+    public LabelSummary.Counter counter() {
+        return counter;
+    }
+
+    /** @param decisions what the caller has decided, as clauses */
+    public LabelSummary summary(Collection<String> decisions) {
+        return counter.summary(
+                folder.root().toString(),
+                format().title(),
+                Stream.concat(readers.stream().flatMap(reader -> reader.variant().stream()), decisions.stream())
+                        .distinct()
+                        .toList());
+    }
+}

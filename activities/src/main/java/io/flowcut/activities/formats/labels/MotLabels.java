@@ -1,0 +1,172 @@
+package io.flowcut.activities.formats.labels;
+
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * MOTChallenge and MOTS text: a file for each video, with a row for each object in each frame; see {@link MotLayout}. Pixels count from 1.
+ */
+public final class MotLabels implements LabelReader {
+    /** The classes of MOT16 and later, from 1. */
+    public static final List<String> CLASSES = List.of(
+            "pedestrian",
+            "person on vehicle",
+            "car",
+            "bicycle",
+            "motorbike",
+            "non motorized vehicle",
+            "static person",
+            "distractor",
+            "occluder",
+            "occluder on the ground",
+            "occluder full",
+            "reflection",
+            "crowd");
+
+    private static final Pattern BENCHMARK = Pattern.compile("\\bMOTS?\\d\\d-\\d\\d");
+
+    private final List<LabelFile> files;
+    private final Function<LabelFile, String> info;
+    private final MotLayout layout;
+    private final MotClasses classes;
+
+    private MotLabels(List<LabelFile> files, Function<LabelFile, String> info, MotLayout layout, MotClasses classes) {
+        this.files = files;
+        this.info = info;
+        this.layout = layout;
+        this.classes = classes;
+    }
+
+    /** @param info the text of a file's seqinfo.ini; empty where it has none */
+    static MotLabels of(
+            List<LabelFile> files,
+            Function<LabelFile, String> info,
+            Optional<LabelClasses> list,
+            ReadOptions options,
+            StepProgress progress) {
+        MotLayout layout = new MotLayout(files, progress);
+        LabelFile file = files.get(0);
+        String sequence = info.apply(file);
+        // Datasets of animals and dancers have a seqinfo.ini too, and the class 1 throughout.
+        boolean benchmark = BENCHMARK.matcher(file.name() + " " + sequence).find()
+                || (!sequence.isEmpty() && layout.classNumbers().size() > 1);
+        return new MotLabels(files, info, layout, MotClasses.decide(layout, file, list, benchmark, options));
+    }
+
+    /**
+     * Reads the files of a benchmark or a tracker together.
+     *
+     * @param paths by the names that the images of their labels get
+     * @param classes what the numbers from 1 stand for
+     */
+    public static void read(Map<String, Path> paths, List<String> classes, Consumer<Label> labels) {
+        List<LabelFile> files = paths.entrySet().stream()
+                .map(path -> LabelFile.of(path.getValue(), path.getKey()))
+                .toList();
+        Function<LabelFile, String> info = file -> {
+            Path path = file.path()
+                    .toAbsolutePath()
+                    .resolveSibling("../seqinfo.ini")
+                    .normalize();
+            return Files.isRegularFile(path) ? LabelFile.of(path, "").text() : "";
+        };
+        new MotLabels(files, info, new MotLayout(files, any -> {}), new MotClasses(classes, 1, true, ""))
+                .read((file, label) -> labels.accept(label));
+    }
+
+    @Override
+    public LabelFormat format() {
+        return LabelFormat.MOT;
+    }
+
+    @Override
+    public List<String> variant() {
+        return Stream.of(
+                        layout.hasMasks() ? "MOTS" : layout.columns() + " columns",
+                        layout.isNormalised() ? "normalised" : "",
+                        classes.clause())
+                .filter(clause -> !clause.isEmpty())
+                .toList();
+    }
+
+    @Override
+    public List<String> classes() {
+        return classes.listed() ? classes.names() : List.of();
+    }
+
+    @Override
+    public OptionalInt firstFrame() {
+        return OptionalInt.of(layout.firstFrame());
+    }
+
+    @Override
+    public void read(LabelSink sink) {
+        for (LabelFile file : files) {
+            String sequence = info.apply(file);
+            Label.Image video = layout.isNormalised()
+                    ? new Label.Image(file.name(), 0, 1, 1)
+                    : new Label.Image(file.name(), 0, side(sequence, "imWidth"), side(sequence, "imHeight"));
+            NumberRow.forEach(file, row -> {
+                if (layout.isIgnored(row)) {
+                    sink.leaveOut(layout.hasMasks() ? "ignore regions" : "rows flagged as ignored");
+                }
+                sink.accept(file, MotLayout.hasMask(row) ? mask(file.name(), row) : box(video, row));
+            });
+        }
+    }
+
+    private static int side(String info, String key) {
+        Matcher value = Pattern.compile(key + "\\h*=\\h*(\\d{1,6})").matcher(info);
+        return value.find() ? Integer.parseInt(value.group(1)) : 0;
+    }
+
+    private Label box(Label.Image video, NumberRow row) {
+        int origin = video.normalised() ? 0 : 1;
+        double left = row.number(2) - origin;
+        double top = row.number(3) - origin;
+        if (row.number(4) < 0 || row.number(5) < 0) {
+            throw row.broken("the width or the height of the box is negative");
+        }
+        return new Label(
+                new Label.Image(video.name(), row.whole(0), video.width(), video.height()),
+                row.whole(1) < 0 ? null : Long.valueOf(row.whole(1)),
+                classes.name(layout.classOf(row)),
+                Shape.of(
+                        layout.isIgnored(row) ? Shape.Kind.IGNORED : Shape.Kind.BOX,
+                        left,
+                        top,
+                        left + row.number(4),
+                        top + row.number(5)));
+    }
+
+    private Label mask(String name, NumberRow row) {
+        int height = row.whole(3);
+        int width = row.whole(4);
+        if (width < 1 || height < 1 || (long) width * height > Integer.MAX_VALUE) {
+            throw row.broken("the mask has " + width + "x" + height + " pixels");
+        }
+        Rle mask;
+        try {
+            mask = Rle.parse(width, height, row.cells().get(5));
+        } catch (FlowCutException e) {
+            throw row.broken(String.valueOf(e.getMessage()));
+        }
+        return new Label(
+                new Label.Image(name, row.whole(0), width, height),
+                (long) row.whole(1),
+                classes.name(layout.classOf(row)),
+                new Shape(layout.isIgnored(row) ? Shape.Kind.IGNORED : Shape.Kind.MASK, List.of(), mask));
+    }
+}

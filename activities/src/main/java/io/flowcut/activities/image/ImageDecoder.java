@@ -1,0 +1,183 @@
+package io.flowcut.activities.image;
+
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Box;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Optional;
+import javax.imageio.ImageIO;
+import javax.imageio.stream.MemoryCacheImageInputStream;
+import org.bytedeco.javacpp.BytePointer;
+import org.bytedeco.javacpp.IntPointer;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgcodecs;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
+import org.bytedeco.opencv.opencv_core.Size;
+
+/**
+ * Decodes pictures by OpenCV into 8-bit red, green, blue: grey is repeated, palettes and CMYK are converted, more bits reduced
+ * to 8, alpha dropped. A JPEG or PNG file without the mark at its end is read whole, as viewers do.
+ */
+public final class ImageDecoder {
+    private static final int COLOUR = opencv_imgcodecs.IMREAD_COLOR_RGB;
+    private static final int ALL_LEVELS = opencv_imgcodecs.IMREAD_ANYDEPTH | opencv_imgcodecs.IMREAD_ANYCOLOR;
+    private static final int AS_STORED = opencv_imgcodecs.IMREAD_IGNORE_ORIENTATION;
+
+    /** Rows of a JPEG picture that may be missing: the last blocks, whose colours are blended with the row above. */
+    private static final int LAST_ROWS = 18;
+
+    /** Part of the rows of a large picture that may be missing. */
+    private static final double LAST_PART = 1 / 16.0;
+
+    /** @throws FlowCutException of type NativeLibrary when OpenCV does not load on this machine */
+    public ImageDecoder() {
+        NativeLibraries.load();
+    }
+
+    /**
+     * What a picture is like.
+     *
+     * @param stored size without its orientation
+     * @param orientation how viewers show it
+     * @param usual whether it is JPEG or PNG
+     */
+    public record Seen(FrameSize stored, Orientation orientation, boolean usual) {}
+
+    /**
+     * Looks at a picture: of JPEG and PNG at the structure alone, which takes no time.
+     *
+     * @param file name for messages
+     * @param content the whole file
+     * @param levels learns the levels of a picture with more than 8 bits, unless it knows that they need no spreading
+     * @throws FlowCutException of type BadInput when the picture is damaged
+     */
+    public Seen look(String file, byte[] content, LevelRange levels) {
+        Optional<ImageHeader> header = ImageHeader.of(file, content);
+        if (header.isPresent() && header.get().complete() && !(header.get().deep() && levels.isWanted())) {
+            return new Seen(header.get().size(), header.get().orientation(), true);
+        }
+        if (header.isPresent() && !header.get().complete()) {
+            checkWhole(file, content, header.get().size());
+        }
+        try (Mat picture = read(file, content, ALL_LEVELS)) {
+            levels.add(picture);
+            FrameSize size = new FrameSize(picture.cols(), picture.rows());
+            return header.map(known -> new Seen(known.size(), known.orientation(), true))
+                    .orElse(new Seen(size, Orientation.AS_STORED, false));
+        }
+    }
+
+    private static void checkWhole(String file, byte[] content, FrameSize size) {
+        if (!ImageHeader.isJpeg(content)) {
+            return;
+        }
+        try {
+            int rows = JpegRows.count(file, content, size.height());
+            if (size.height() - rows > Math.max(LAST_ROWS, LAST_PART * size.height())) {
+                throw FlowCutException.badInput(
+                        file, "the image is truncated, only " + rows + " of its " + size.height() + " rows are there");
+            }
+        } catch (IOException | IndexOutOfBoundsException e) {
+            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the image is truncated", e);
+        }
+    }
+
+    /**
+     * Decodes a picture.
+     *
+     * @param file name for messages
+     * @param content the whole file
+     * @param reading how the pictures of this video are read
+     * @param longest a picture with a longer side is reduced to that
+     * @throws FlowCutException of type BadInput when the picture is damaged
+     */
+    public RgbImage decode(String file, byte[] content, ImageReading reading, int longest) {
+        int orientation = reading.upright() ? 0 : AS_STORED;
+        if (!reading.spreads()) {
+            try (Mat picture = read(file, content, COLOUR | orientation)) {
+                return image(picture, longest);
+            }
+        }
+        try (Mat picture = read(file, content, ALL_LEVELS | orientation);
+                Mat colour = new Mat()) {
+            if (picture.depth() != opencv_core.CV_8U) {
+                double scale = 255 / (reading.white() - reading.black());
+                picture.convertTo(picture, opencv_core.CV_8U, scale, -reading.black() * scale);
+            }
+            boolean grey = picture.channels() == 1;
+            opencv_imgproc.cvtColor(
+                    picture, colour, grey ? opencv_imgproc.COLOR_GRAY2RGB : opencv_imgproc.COLOR_BGR2RGB);
+            return image(colour, longest);
+        }
+    }
+
+    /**
+     * The pixels, as stored, that are more than half as opaque as the most opaque one.
+     *
+     * @return empty where that tells no pixels apart, as without an alpha channel
+     * @throws FlowCutException of type BadInput when the picture is damaged
+     */
+    public Optional<BinaryMask> opaque(String file, byte[] content) {
+        try (Mat picture = read(file, content, opencv_imgcodecs.IMREAD_UNCHANGED);
+                Mat alpha = new Mat()) {
+            int width = picture.cols();
+            int height = picture.rows();
+            int[] levels = new int[width * height];
+            if (picture.channels() % 2 == 0) {
+                opencv_core.extractChannel(picture, alpha, picture.channels() - 1);
+                alpha.convertTo(alpha, opencv_core.CV_32S);
+                new IntPointer(alpha.data()).get(levels);
+            } else if (picture.channels() == 1 && ImageHeader.isPng(content)) {
+                // OpenCV does not see that a PNG file declares one level of grey transparent.
+                ImageIO.read(new MemoryCacheImageInputStream(
+                                new ByteArrayInputStream(ImageHeader.withEnd(file, content))))
+                        .getRGB(0, 0, width, height, levels, 0, width);
+                Arrays.setAll(levels, i -> levels[i] >>> 24);
+            }
+            int most = Arrays.stream(levels).max().orElseThrow();
+            return Optional.of(BinaryMask.where(width, height, new Box(0, 0, width, height), i -> 2 * levels[i] > most))
+                    .filter(mask -> most > 0 && mask.area() < levels.length);
+        } catch (IOException e) {
+            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the image is damaged and cannot be decoded", e);
+        }
+    }
+
+    /** Decodes; what is returned is to be closed. */
+    private static Mat read(String file, byte[] content, int flags) {
+        byte[] whole = ImageHeader.withEnd(file, content);
+        try (BytePointer bytes = new BytePointer(whole);
+                Mat encoded = new Mat(1, whole.length, opencv_core.CV_8UC1, bytes)) {
+            Mat decoded = opencv_imgcodecs.imdecode(encoded, flags);
+            if (decoded.empty()) {
+                decoded.close();
+                throw FlowCutException.badInput(file, "the image is damaged and cannot be decoded");
+            }
+            return decoded;
+        } catch (FlowCutException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the image is damaged and cannot be decoded", e);
+        }
+    }
+
+    private static RgbImage image(Mat picture, int longest) {
+        FrameSize size = new FrameSize(picture.cols(), picture.rows()).within(longest);
+        if (size.width() != picture.cols()) {
+            try (Size target = new Size(size.width(), size.height())) {
+                opencv_imgproc.resize(picture, picture, target, 0, 0, opencv_imgproc.INTER_AREA);
+            }
+        }
+        return new RgbImage(size.width(), size.height(), bytes(picture));
+    }
+
+    private static byte[] bytes(Mat picture) {
+        byte[] pixels = new byte[3 * picture.cols() * picture.rows()];
+        picture.data().get(pixels);
+        return pixels;
+    }
+}

@@ -1,0 +1,56 @@
+package io.flowcut.activities.image;
+
+import java.awt.image.BufferedImage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import javax.imageio.ImageIO;
+import org.bytedeco.javacpp.BytePointer;
+import org.bytedeco.javacpp.IntPointer;
+import org.bytedeco.opencv.global.opencv_imgcodecs;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
+
+/** Writes pictures as files. */
+public final class ImageEncoder {
+    private static final int QUALITY = 75;
+
+    private ImageEncoder() {}
+
+    /** A picture at a smaller size, for people to look at. */
+    public static byte[] jpeg(RgbImage picture, int width, int height) {
+        return encode(
+                ".jpg", PlaneFilter.picture(picture, width, height), opencv_imgcodecs.IMWRITE_JPEG_QUALITY, QUALITY);
+    }
+
+    /** A picture without loss, packed in little time. */
+    public static byte[] png(RgbImage picture) {
+        Mat same = PlaneFilter.picture(picture, picture.width(), picture.height());
+        return encode(".png", same, opencv_imgcodecs.IMWRITE_PNG_COMPRESSION, 1);
+    }
+
+    /** An image that was drawn in Java, with its transparency. */
+    public static byte[] png(BufferedImage image) {
+        try (ByteArrayOutputStream png = new ByteArrayOutputStream()) {
+            ImageIO.write(image, "png", png);
+            return png.toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** @param picture red, green and blue; closed here */
+    private static byte[] encode(String ending, Mat picture, int setting, int value) {
+        try (picture;
+                BytePointer encoded = new BytePointer();
+                IntPointer settings = new IntPointer(setting, value)) {
+            opencv_imgproc.cvtColor(picture, picture, opencv_imgproc.COLOR_RGB2BGR);
+            if (!opencv_imgcodecs.imencode(ending, picture, encoded, settings)) {
+                throw new IllegalStateException("an image cannot be written as " + ending);
+            }
+            byte[] file = new byte[(int) encoded.limit()];
+            encoded.get(file);
+            return file;
+        }
+    }
+}

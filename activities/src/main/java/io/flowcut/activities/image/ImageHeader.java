@@ -1,0 +1,208 @@
+package io.flowcut.activities.image;
+
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the structure of a JPEG or PNG file says, all of which is walked through: a file that ends early, or whose PNG chunks do
+ * not have the checksum they say, is refused here, since decoders fill the missing part with grey and go on.
+ *
+ * @param size as stored
+ * @param orientation how viewers show the picture
+ * @param deep whether it has 16 bits a channel
+ * @param end where the mark at the end stands, or has to stand
+ * @param complete whether the mark is there; without it the last data may be missing as well
+ */
+record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int end, boolean complete) {
+    private static final byte[] PNG_SIGNATURE = {(byte) 0x89, 'P', 'N', 'G', '\r', '\n', 0x1a, '\n'};
+    private static final byte[] EXIF_SIGNATURE = {'E', 'x', 'i', 'f', 0, 0};
+    private static final int SOI = 0xd8;
+    private static final int EOI = 0xd9;
+    private static final int SOS = 0xda;
+    private static final int APP1 = 0xe1;
+
+    private static final byte[] JPEG_END = {(byte) 0xff, (byte) EOI};
+    private static final byte[] PNG_END = {0, 0, 0, 0, 'I', 'E', 'N', 'D', (byte) 0xae, 0x42, 0x60, (byte) 0x82};
+
+    /**
+     * Reads the structure of a picture.
+     *
+     * @param file name for messages
+     * @param content the whole file
+     * @return empty when the picture is neither JPEG nor PNG
+     * @throws FlowCutException of type BadInput when the file is empty, or ends early
+     */
+    static Optional<ImageHeader> of(String file, byte[] content) {
+        if (content.length == 0) {
+            throw FlowCutException.badInput(file, "the file is empty");
+        }
+        if (isPng(content)) {
+            return Optional.of(png(file, content));
+        }
+        return isJpeg(content) ? Optional.of(jpeg(file, content)) : Optional.empty();
+    }
+
+    static boolean isPng(byte[] content) {
+        return startsWith(content, 0, PNG_SIGNATURE);
+    }
+
+    static boolean isJpeg(byte[] content) {
+        return content.length > 1 && unsigned(content, 0) == 0xff && unsigned(content, 1) == SOI;
+    }
+
+    /** The content of a file with the mark at its end, also where it lacks that. */
+    static byte[] withEnd(String file, byte[] content) {
+        Optional<ImageHeader> header = of(file, content);
+        if (header.isEmpty() || header.get().complete) {
+            return content;
+        }
+        byte[] mark = isJpeg(content) ? JPEG_END : PNG_END;
+        byte[] whole = Arrays.copyOf(content, header.get().end + mark.length);
+        System.arraycopy(mark, 0, whole, header.get().end, mark.length);
+        return whole;
+    }
+
+    private static boolean startsWith(byte[] content, int at, byte[] start) {
+        for (int i = 0; i < start.length; i++) {
+            if (at + i >= content.length || content[at + i] != start[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** ISO/IEC 15948: chunks of length, type, data, CRC from IHDR to IEND. */
+    private static ImageHeader png(String file, byte[] content) {
+        CRC32 crc = new CRC32();
+        @Nullable FrameSize size = null;
+        Orientation orientation = Orientation.AS_STORED;
+        boolean deep = false;
+        boolean data = false;
+        int at = PNG_SIGNATURE.length;
+        while (at <= content.length - 12) {
+            int length = int32(content, at);
+            int type = int32(content, at + 4);
+            if (length < 0 || length > content.length - at - 12) {
+                throw truncated(file);
+            }
+            crc.reset();
+            crc.update(content, at + 4, length + 4);
+            if ((int) crc.getValue() != int32(content, at + 8 + length)) {
+                throw FlowCutException.badInput(file, "the PNG image is damaged (checksum)");
+            }
+            if (type == chunk("IHDR") && length == 13) {
+                size = new FrameSize(int32(content, at + 8), int32(content, at + 12));
+                deep = content[at + 16] == 16;
+            }
+            if (type == chunk("eXIf")) {
+                orientation = ExifOrientation.of(content, at + 8, length);
+            }
+            data |= type == chunk("IDAT") && length > 0;
+            if (type == chunk("IEND")) {
+                return checked(file, data ? size : null, orientation, deep, at, true);
+            }
+            at += length + 12;
+        }
+        if (!data) {
+            throw truncated(file);
+        }
+        return checked(file, size, orientation, deep, at, false);
+    }
+
+    /** ITU T.81 annex B: marker segments from SOI to EOI; entropy-coded data follow each SOS. */
+    private static ImageHeader jpeg(String file, byte[] content) {
+        @Nullable FrameSize size = null;
+        Orientation orientation = Orientation.AS_STORED;
+        boolean exif = false;
+        boolean scan = false;
+        int at = 2;
+        while (true) {
+            at = nextMarker(content, at);
+            if (at < 0) {
+                if (!scan) {
+                    throw truncated(file);
+                }
+                return checked(file, size, orientation, false, content.length, false);
+            }
+            int marker = unsigned(content, at++);
+            if (marker == EOI) {
+                return checked(file, scan ? size : null, orientation, false, at, true);
+            }
+            if (isStandalone(marker)) {
+                continue;
+            }
+            if (at + 2 > content.length) {
+                throw truncated(file);
+            }
+            int length = unsigned(content, at) << 8 | unsigned(content, at + 1);
+            if (length < 2 || at + length > content.length) {
+                throw truncated(file);
+            }
+            if (isStartOfFrame(marker) && length >= 8) {
+                int height = unsigned(content, at + 3) << 8 | unsigned(content, at + 4);
+                int width = unsigned(content, at + 5) << 8 | unsigned(content, at + 6);
+                size = new FrameSize(width, height);
+            }
+            if (marker == APP1 && !exif && startsWith(content, at + 2, EXIF_SIGNATURE)) {
+                int data = at + 2 + EXIF_SIGNATURE.length;
+                orientation = ExifOrientation.of(content, data, at + length - data);
+                exif = true;
+            }
+            scan |= marker == SOS;
+            at += length;
+        }
+    }
+
+    /** Index of the code of the next marker, past entropy-coded data and fill bytes; -1 at the end of the file. */
+    private static int nextMarker(byte[] content, int from) {
+        int at = from;
+        while (at + 1 < content.length) {
+            int code = unsigned(content, at + 1);
+            if (content[at] == (byte) 0xff && code != 0 && code != 0xff) {
+                return at + 1;
+            }
+            at++;
+        }
+        return -1;
+    }
+
+    /** Restart markers, TEM and a stray SOI have no length. */
+    private static boolean isStandalone(int marker) {
+        return (marker >= 0xd0 && marker <= SOI) || marker == 0x01;
+    }
+
+    /** SOF0 to SOF15 without DHT, JPG and DAC, which share the range. */
+    private static boolean isStartOfFrame(int marker) {
+        return marker >= 0xc0 && marker <= 0xcf && marker != 0xc4 && marker != 0xc8 && marker != 0xcc;
+    }
+
+    private static ImageHeader checked(
+            String file, @Nullable FrameSize size, Orientation orientation, boolean deep, int end, boolean complete) {
+        if (size == null || size.width() < 1 || size.height() < 1) {
+            throw FlowCutException.badInput(file, "the image has no size or no data");
+        }
+        return new ImageHeader(size, orientation, deep, end, complete);
+    }
+
+    private static FlowCutException truncated(String file) {
+        return FlowCutException.badInput(file, "the image is truncated");
+    }
+
+    private static int chunk(String type) {
+        return type.charAt(0) << 24 | type.charAt(1) << 16 | type.charAt(2) << 8 | type.charAt(3);
+    }
+
+    private static int int32(byte[] content, int at) {
+        return unsigned(content, at) << 24
+                | unsigned(content, at + 1) << 16
+                | unsigned(content, at + 2) << 8
+                | unsigned(content, at + 3);
+    }
+
+    private static int unsigned(byte[] content, int at) {
+        return content[at] & 0xff;
+    }
+}

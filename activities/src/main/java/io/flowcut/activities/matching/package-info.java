@@ -1,5 +1,0 @@
-/**
- * Matches the masks of single frames over time. The results are the paper's short segments, and tracks through the
- * whole video that survive occlusion.
- */
-package io.flowcut.activities.matching;

@@ -1,0 +1,71 @@
+package io.flowcut.activities.objects;
+
+import io.flowcut.workflows.video.Box;
+import java.util.function.IntPredicate;
+
+/**
+ * A mask that is stored inside a box, so that work on a small object does not grow with the frame.
+ *
+ * @param box may reach beyond the frame
+ * @param inside of the size of the box
+ */
+public record BoxedMask(Box box, BinaryMask inside) {
+    /** @param mask not empty */
+    public static BoxedMask of(Rle mask) {
+        Box box = mask.box();
+        BinaryMask inside = BinaryMask.empty(box.width(), box.height());
+        mask.forEachColumnRun((x, top, length) -> {
+            int at = (top - box.top()) * box.width() + x - box.left();
+            for (int i = 0; i < length; i++) {
+                inside.pixels()[at + i * box.width()] = 1;
+            }
+        });
+        return new BoxedMask(box, inside);
+    }
+
+    /** The pixels of a box that pass a test, which is given their indices in a frame of this width. */
+    public static BoxedMask where(Box box, int width, IntPredicate inside) {
+        return new BoxedMask(
+                box,
+                BinaryMask.where(
+                        box.width(),
+                        box.height(),
+                        box.moved(-box.left(), -box.top()),
+                        i -> inside.test((box.top() + i / box.width()) * width + box.left() + i % box.width())));
+    }
+
+    /** Whether it has a pixel of the frame. */
+    public boolean has(int x, int y) {
+        return x >= box.left()
+                && x < box.right()
+                && y >= box.top()
+                && y < box.bottom()
+                && inside.pixels()[(y - box.top()) * box.width() + x - box.left()] != 0;
+    }
+
+    /** The same, moved by whole pixels: the nearest to these distances. */
+    public BoxedMask moved(double x, double y) {
+        return new BoxedMask(box.moved((int) Math.round(x), (int) Math.round(y)), inside);
+    }
+
+    public double iou(BoxedMask other) {
+        Box both = box.within(other.box);
+        int shared = 0;
+        for (int y = both.top(); y < both.bottom(); y++) {
+            for (int x = both.left(); x < both.right(); x++) {
+                shared += has(x, y) && other.has(x, y) ? 1 : 0;
+            }
+        }
+        return shared == 0 ? 0 : (double) shared / (inside.area() + other.inside.area() - shared);
+    }
+
+    /** Its pixels in a frame of this size, which may be none. */
+    public Rle inFrame(int width, int height) {
+        Box seen = box.within(new Box(0, 0, width, height));
+        if (seen.area() == 0) {
+            return Rle.full(width, height).inverted();
+        }
+        Box part = seen.moved(-box.left(), -box.top());
+        return Rle.encode(inside.cut(part)).placed(seen.left(), seen.top(), width, height);
+    }
+}

@@ -1,0 +1,75 @@
+package io.flowcut.activities.output;
+
+import io.flowcut.activities.image.ImageEncoder;
+import java.awt.Color;
+import java.awt.Graphics2D;
+import java.awt.RenderingHints;
+import java.awt.image.BufferedImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Pictures with captions in a grid, as one PNG picture. Each is reduced when it is added. */
+public final class ContactSheet {
+    private static final int CAPTION = 22;
+    private static final int LETTERS = 9;
+    private static final int GAP = 8;
+    private static final Color BACKGROUND = new Color(0xf4f4f2);
+    private static final int LONGEST_CAPTION = 38;
+
+    private final int mostColumns;
+    private final int cellWidth;
+    private final int cellHeight;
+    private final List<BufferedImage> cells = new ArrayList<>();
+
+    /** Four small images in a row. */
+    public ContactSheet() {
+        this(4, 320, 180);
+    }
+
+    public ContactSheet(int columns, int cellWidth, int cellHeight) {
+        mostColumns = columns;
+        this.cellWidth = cellWidth;
+        this.cellHeight = cellHeight;
+    }
+
+    /** Adds a picture of any size, which keeps its aspect; of a long caption the end is shown. */
+    public void add(BufferedImage picture, String caption) {
+        BufferedImage cell = new BufferedImage(cellWidth, cellHeight + CAPTION, BufferedImage.TYPE_INT_RGB);
+        Graphics2D graphics = begin(cell);
+        double scale = Math.min((double) cellWidth / picture.getWidth(), (double) cellHeight / picture.getHeight());
+        int width = Math.max(1, (int) (scale * picture.getWidth()));
+        int height = Math.max(1, (int) (scale * picture.getHeight()));
+        graphics.drawImage(picture, (cellWidth - width) / 2, (cellHeight - height) / 2, width, height, null);
+        String shown = caption.length() <= LONGEST_CAPTION
+                ? caption
+                : "..." + caption.substring(caption.length() - LONGEST_CAPTION);
+        new Lettering(LETTERS).draw(graphics, shown, 0, cellHeight + CAPTION - 7, 0x404040, 1);
+        graphics.dispose();
+        cells.add(cell);
+    }
+
+    public byte[] png() {
+        int columns = Math.max(1, Math.min(mostColumns, cells.size()));
+        int rows = Math.max(1, (cells.size() + columns - 1) / columns);
+        BufferedImage sheet = new BufferedImage(
+                columns * (cellWidth + GAP) + GAP,
+                rows * (cellHeight + CAPTION + GAP) + GAP,
+                BufferedImage.TYPE_INT_RGB);
+        Graphics2D graphics = begin(sheet);
+        for (int i = 0; i < cells.size(); i++) {
+            int left = GAP + i % columns * (cellWidth + GAP);
+            int top = GAP + i / columns * (cellHeight + CAPTION + GAP);
+            graphics.drawImage(cells.get(i), left, top, null);
+        }
+        graphics.dispose();
+        return ImageEncoder.png(sheet);
+    }
+
+    private static Graphics2D begin(BufferedImage picture) {
+        Graphics2D graphics = picture.createGraphics();
+        graphics.setRenderingHint(RenderingHints.KEY_INTERPOLATION, RenderingHints.VALUE_INTERPOLATION_BILINEAR);
+        graphics.setColor(BACKGROUND);
+        graphics.fillRect(0, 0, picture.getWidth(), picture.getHeight());
+        return graphics;
+    }
+}

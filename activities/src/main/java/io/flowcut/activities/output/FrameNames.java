@@ -1,0 +1,79 @@
+package io.flowcut.activities.output;
+
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.SpelledPath;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+
+/** How the frames of a video are called in the outputs. */
+@FunctionalInterface
+public interface FrameNames {
+    /**
+     * Names of all frames, in order, without an ending; no two alike.
+     *
+     * @throws FlowCutException of type BadInput when a name cannot be a file name
+     */
+    List<String> of(VideoInfo video);
+
+    /**
+     * The names that the video's frames say themselves, composed in Unicode whatever the disk has. Where two frames say the
+     * same (one picture in two formats), all of the video's are called by their index with five digits.
+     *
+     * @param opener opens a video; what it opens is closed here
+     */
+    static FrameNames fromSource(Function<VideoInfo, FrameSource> opener) {
+        return video -> {
+            List<String> numbered = new ComputedList<>(video.frames(), FrameSource::numbered);
+            try (FrameSource source = opener.apply(video)) {
+                List<String> own = new ComputedList<>(video.frames(), source::name);
+                // Those of a video file, which may be millions, are not kept.
+                if (own.equals(numbered)) {
+                    return numbered;
+                }
+                List<String> names = own.stream()
+                        .map(name -> SafeNames.require(
+                                SpelledPath.composed(name), video.source().uri()))
+                        .toList();
+                return repeated(names).isEmpty() ? names : numbered;
+            }
+        };
+    }
+
+    /** A name that two frames have. It takes no memory where the names count up. */
+    static Optional<String> repeated(List<String> names) {
+        if (countUp(names)) {
+            return Optional.empty();
+        }
+        Set<String> seen = new HashSet<>();
+        return names.stream().filter(name -> !seen.add(name)).findFirst();
+    }
+
+    /** Finds frames by their names, and gives a negative number for other names. It takes no memory where they count up. */
+    static ToIntFunction<String> index(List<String> names) {
+        if (countUp(names)) {
+            return name -> Collections.binarySearch(names, name, FrameNames::compareAsNumbers);
+        }
+        Map<String, Integer> frames = new HashMap<>();
+        names.forEach(name -> frames.put(name, frames.size()));
+        return name -> frames.getOrDefault(name, -1);
+    }
+
+    private static boolean countUp(List<String> names) {
+        return IntStream.range(1, names.size()).allMatch(i -> compareAsNumbers(names.get(i - 1), names.get(i)) < 0);
+    }
+
+    private static int compareAsNumbers(String one, String other) {
+        return one.length() == other.length() ? one.compareTo(other) : one.length() - other.length();
+    }
+}

@@ -1,0 +1,82 @@
+package io.flowcut.activities.output;
+
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.MasksByFrame.Seen;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The masks of a video as label maps. Where masks overlap, the smaller one is in front, and of equal ones that of the
+ * lower label. Not thread-safe.
+ */
+public final class LayeredMasks {
+    /** The highest label of an object. */
+    public static final int MAX_LABEL = LabelMap.VOID - 1;
+
+    private static final Comparator<Seen<Layer>> BACK_TO_FRONT = Comparator.comparingLong(
+                    (Seen<Layer> seen) -> seen.mask().mask().area())
+            .thenComparing(seen -> seen.track().label())
+            .reversed();
+
+    private final int width;
+    private final int height;
+    private final MasksByFrame<Layer> frames;
+    private final byte[] labels;
+
+    /** The masks of an object, whose label is from 1 to {@link #MAX_LABEL}. */
+    public record Layer(int label, List<TrackMask> masks) {
+        public Layer {
+            if (label < 1 || label > MAX_LABEL) {
+                throw new IllegalArgumentException("label " + label);
+            }
+        }
+    }
+
+    public LayeredMasks(int width, int height, List<Layer> layers) {
+        this.width = width;
+        this.height = height;
+        frames = new MasksByFrame<>(layers, Layer::masks);
+        labels = new byte[Math.multiplyExact(width, height)];
+    }
+
+    /** What is seen of each of any number of masks of a frame, by the same rule; of equal ones the earlier is in front. */
+    public static List<Rle> visible(List<Rle> masks) {
+        List<Rle> visible = new ArrayList<>(masks);
+        List<Integer> frontToBack = IntStream.range(0, masks.size())
+                .boxed()
+                .sorted(Comparator.comparingLong(i -> masks.get(i).area()))
+                .toList();
+        Rle covered = null;
+        for (int i : frontToBack) {
+            Rle mask = masks.get(i);
+            visible.set(i, covered == null ? mask : mask.without(covered));
+            covered = covered == null ? mask : Rle.merge(List.of(covered, mask), false);
+        }
+        return visible;
+    }
+
+    /** The labels of a frame; their array is used again by the next call. */
+    public LabelMap paint(int frame) {
+        return paint(frame, null);
+    }
+
+    /** The same, with those of some pixels void that no object has. */
+    public LabelMap paint(int frame, @Nullable Rle unseen) {
+        Arrays.fill(labels, (byte) 0);
+        if (unseen != null) {
+            unseen.paint(labels, (byte) LabelMap.VOID);
+        }
+        frames.at(frame).stream()
+                .sorted(BACK_TO_FRONT)
+                .forEachOrdered(seen ->
+                        seen.mask().mask().paint(labels, (byte) seen.track().label()));
+        return new LabelMap(width, height, labels);
+    }
+}

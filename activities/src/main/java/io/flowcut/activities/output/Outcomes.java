@@ -1,0 +1,64 @@
+package io.flowcut.activities.output;
+
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * How the videos of a dataset ended, in the store by their position in the manifest. A later outcome of the same position
+ * replaces an earlier one. Nothing that is held in memory grows with the number of videos.
+ */
+public final class Outcomes {
+    private final StoredPages<VideoOutcome> pages;
+
+    public Outcomes(ArtifactStore store) {
+        pages = new StoredPages<>(store, VideoOutcome.class);
+    }
+
+    /** Adds outcomes to the recorded ones and returns the reference to all of them. */
+    public ArtifactRef append(OutcomesRequest request) {
+        SortedMap<Integer, VideoOutcome> added = new TreeMap<>();
+        request.outcomes().forEach(outcome -> added.put(outcome.position(), outcome));
+        return pages.put(request.previous(), added);
+    }
+
+    /** The same outcomes, with another result for each video that the function gives one for. */
+    public ArtifactRef replace(ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change) {
+        ArtifactRef present = recorded;
+        List<VideoOutcome> changed = new ArrayList<>();
+        for (Iterator<VideoOutcome> all = from(0, recorded).iterator(); all.hasNext(); ) {
+            VideoOutcome outcome = all.next();
+            outcome.result()
+                    .flatMap(change)
+                    .ifPresent(video ->
+                            changed.add(new VideoOutcome(outcome.position(), Optional.of(video), Optional.empty())));
+            if (changed.size() == StoredPages.SIZE || (!all.hasNext() && !changed.isEmpty())) {
+                present = append(new OutcomesRequest(Optional.of(present), changed));
+                changed.clear();
+            }
+        }
+        return present;
+    }
+
+    /** The last outcome of each video, in the order of the manifest, from a position on. */
+    public Stream<VideoOutcome> from(int first, ArtifactRef outcomes) {
+        return pages.from(first, outcomes).map(Map.Entry::getValue);
+    }
+
+    /** The results of the labelled videos, in the order of the manifest, to be gone over as often as needed. */
+    public Iterable<VideoResult> labelled(ArtifactRef outcomes) {
+        return () ->
+                from(0, outcomes).flatMap(outcome -> outcome.result().stream()).iterator();
+    }
+}

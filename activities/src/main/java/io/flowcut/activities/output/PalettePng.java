@@ -1,0 +1,315 @@
+package io.flowcut.activities.output;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.awt.image.BufferedImage;
+import java.awt.image.IndexColorModel;
+import java.awt.image.Raster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32;
+import java.util.zip.DataFormatException;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.Inflater;
+import javax.imageio.ImageIO;
+import javax.imageio.ImageReader;
+import javax.imageio.stream.ImageInputStream;
+import javax.imageio.stream.MemoryCacheImageInputStream;
+
+/**
+ * Label maps as PNG pictures whose palette index is the label, in the colours that PASCAL VOC and DAVIS use: the bits
+ * of the index, three at a time from the lowest, are the bits of red, green and blue from the highest. Thread-safe.
+ */
+public final class PalettePng {
+    private static final long SIGNATURE = 0x89504e470d0a1a0aL;
+    private static final int IHDR = 0x49484452;
+    private static final int PLTE = 0x504c5445;
+    private static final int IDAT = 0x49444154;
+    private static final int IEND = 0x49454e44;
+    /** Length, type and checksum around a chunk's content. */
+    private static final int CHUNK = 12;
+    /** Signature and first chunk. */
+    private static final int HEADER = 33;
+    /** Where the colour type stands. */
+    private static final int COLOUR = 25;
+
+    private static final byte GREY = 0;
+    private static final byte PALETTE = 3;
+    /** A picture of more pixels is taken for a malicious one; 8K has 33 million. */
+    private static final long MAX_PIXELS = 1L << 27;
+    /** Deflate packs at most 1032 bytes into one (RFC 1951: a bit each for length and distance of 258 bytes). */
+    private static final long MAX_PACKING = 1032;
+
+    /** The palette: red, green, blue of index 0, then of index 1, to 255. */
+    public static byte[] palette() {
+        byte[] colours = new byte[3 * 256];
+        for (int index = 0; index < 256; index++) {
+            int bits = index;
+            for (int bit = 7; bits != 0; bit--) {
+                for (int channel = 0; channel < 3; channel++) {
+                    colours[3 * index + channel] |= (byte) ((bits >> channel & 1) << bit);
+                }
+                bits >>= 3;
+            }
+        }
+        return colours;
+    }
+
+    /**
+     * A picture with eight bits a pixel; equal labels give equal bytes. The JDK's writer tries filters on each row, which takes
+     * twice as long and makes nothing of labels smaller.
+     */
+    public byte[] encode(LabelMap map) {
+        return encode(map, new byte[0]);
+    }
+
+    /** The same, with the compressed rows of an earlier file where they are these. To see that takes a tenth of the time of compressing them. */
+    public byte[] encode(LabelMap map, byte[] earlier) {
+        int width = map.width();
+        byte[] rows = new byte[(width + 1) * map.height()];
+        for (int y = 0; y < map.height(); y++) {
+            // The first byte of a row says that it has no filter.
+            System.arraycopy(map.labels(), y * width, rows, y * (width + 1) + 1, width);
+        }
+        ByteBuffer header = ByteBuffer.allocate(13).putInt(width).putInt(map.height());
+        header.put((byte) Byte.SIZE).put(PALETTE);
+        ByteArrayOutputStream png = new ByteArrayOutputStream(1 << 14);
+        try (DataOutputStream out = new DataOutputStream(png)) {
+            out.writeLong(SIGNATURE);
+            write(out, IHDR, header.array());
+            write(out, PLTE, palette());
+            write(out, IDAT, reused(earlier, out.size(), rows).orElseGet(() -> deflated(rows)));
+            write(out, IEND, new byte[0]);
+        } catch (IOException e) {
+            throw new IllegalStateException("memory cannot be written", e);
+        }
+        return png.toByteArray();
+    }
+
+    private static void write(DataOutputStream out, int type, byte[] content) throws IOException {
+        byte[] chunk = ByteBuffer.allocate(4 + content.length)
+                .putInt(type)
+                .put(content)
+                .array();
+        CRC32 sum = new CRC32();
+        sum.update(chunk);
+        out.writeInt(content.length);
+        out.write(chunk);
+        out.writeInt((int) sum.getValue());
+    }
+
+    /** @param at where a file of this class has its one chunk of rows */
+    private static Optional<byte[]> reused(byte[] png, int at, byte[] rows) {
+        if (png.length <= at + 2 * CHUNK || ByteBuffer.wrap(png).getInt(at) != png.length - at - 2 * CHUNK) {
+            return Optional.empty();
+        }
+        byte[] packed = Arrays.copyOfRange(png, at + 2 * Integer.BYTES, png.length - CHUNK - Integer.BYTES);
+        Inflater inflater = new Inflater();
+        try {
+            inflater.setInput(packed);
+            byte[] found = new byte[rows.length + 1];
+            int length = inflater.inflate(found);
+            boolean same = inflater.finished()
+                    && inflater.getRemaining() == 0
+                    && Arrays.equals(found, 0, length, rows, 0, rows.length);
+            return same ? Optional.of(packed) : Optional.empty();
+        } catch (DataFormatException e) {
+            // A damaged file is replaced like one with other labels.
+            return Optional.empty();
+        } finally {
+            inflater.end();
+        }
+    }
+
+    private static byte[] deflated(byte[] content) {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream(1 << 14);
+        try (DeflaterOutputStream out = new DeflaterOutputStream(packed)) {
+            out.write(content);
+        } catch (IOException e) {
+            throw new IllegalStateException("memory cannot be written", e);
+        }
+        return packed.toByteArray();
+    }
+
+    /**
+     * Reads a file as {@link #decode} does.
+     *
+     * @throws FlowCutException of type BadInput when it is missing, cannot be read, or is no such picture
+     */
+    public LabelMap read(Path file) {
+        return decode(bytes(file), file.toString());
+    }
+
+    private static byte[] bytes(Path file) {
+        try {
+            return Files.readAllBytes(file);
+        } catch (NoSuchFileException e) {
+            throw badInput(file.toString(), "missing");
+        } catch (IOException e) {
+            throw badInput(file.toString(), "cannot be read: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Reads a picture with a palette or with grey levels, whose sample values are the labels. A grey picture that holds
+     * nothing but 0 and 255 is a mask of one object, label 1: so DAVIS 2016 and many tools write them. So is one with soft
+     * edges, see {@link SoftMask}.
+     *
+     * @param source name of the file, for messages
+     * @throws FlowCutException of type BadInput when it is no such picture
+     */
+    public LabelMap decode(byte[] png, String source) {
+        Samples samples = samples(png, source);
+        if (samples.isSoft()) {
+            return SoftMask.harden(samples.levels().orElseThrow());
+        }
+        if (samples.levels()
+                .filter(shown -> Arrays.equals(shown.labels(), samples.labels().labels()))
+                .isPresent()) {
+            readMask(samples.labels().labels());
+        }
+        return samples.labels();
+    }
+
+    /** Whether a picture shows grey levels, so that it may be a mask with soft edges. */
+    public boolean isGrey(Path file) {
+        return samples(bytes(file), file.toString()).levels().isPresent();
+    }
+
+    /** Whether a picture is a mask with soft edges. */
+    public boolean isSoft(Path file) {
+        return samples(bytes(file), file.toString()).isSoft();
+    }
+
+    /** Like {@link #read}, for a picture among masks with soft edges: what is left of an object may be an edge alone. */
+    public LabelMap readSoft(Path file) {
+        Samples samples = samples(bytes(file), file.toString());
+        return samples.levels().map(SoftMask::harden).orElse(samples.labels());
+    }
+
+    /**
+     * What a picture holds.
+     *
+     * @param levels what it shows, where that is grey; tools that make files smaller give greys a palette, in any order
+     */
+    private record Samples(LabelMap labels, Optional<LabelMap> levels) {
+        boolean isSoft() {
+            return levels.filter(SoftMask::isSoft).isPresent();
+        }
+    }
+
+    private static Samples samples(byte[] png, String source) {
+        check(png, source);
+        try (ImageInputStream stream = new MemoryCacheImageInputStream(new ByteArrayInputStream(png))) {
+            ImageReader reader = ImageIO.getImageReadersByFormatName("png").next();
+            try {
+                reader.setInput(stream, true, true);
+                BufferedImage picture = reader.read(0);
+                Raster raster = picture.getRaster();
+                LabelMap labels = new LabelMap(raster.getWidth(), raster.getHeight(), samples(raster));
+                return new Samples(
+                        labels,
+                        picture.getColorModel() instanceof IndexColorModel colours && png[COLOUR] == PALETTE
+                                ? levels(labels, colours)
+                                : Optional.of(labels));
+            } finally {
+                reader.dispose();
+            }
+        } catch (IOException | RuntimeException e) {
+            // The reader of the JDK answers some damaged pictures with unchecked exceptions.
+            throw new FlowCutException(ErrorType.BAD_INPUT, source + ": not a readable PNG: " + e.getMessage(), e);
+        }
+    }
+
+    /** The levels of a palette of greys; empty for one with colours, as labels have. */
+    private static Optional<LabelMap> levels(LabelMap labels, IndexColorModel colours) {
+        byte[] levels = new byte[256];
+        for (int i = 0; i < colours.getMapSize(); i++) {
+            if (colours.getRed(i) != colours.getGreen(i) || colours.getRed(i) != colours.getBlue(i)) {
+                return Optional.empty();
+            }
+            levels[i] = (byte) colours.getRed(i);
+        }
+        byte[] shown = new byte[labels.labels().length];
+        for (int i = 0; i < shown.length; i++) {
+            shown[i] = levels[labels.labels()[i] & 0xff];
+        }
+        return Optional.of(new LabelMap(labels.width(), labels.height(), shown));
+    }
+
+    /**
+     * Refuses what is no PNG file of labels (ISO/IEC 15948). The JDK's reader fills up what is cut short, passes over wrong
+     * checksums, and makes room for whatever size the header says.
+     */
+    private static void check(byte[] bytes, String source) {
+        ByteBuffer png = ByteBuffer.wrap(bytes);
+        if (png.limit() < HEADER || png.getLong(0) != SIGNATURE || png.getInt(12) != IHDR) {
+            throw badInput(source, "not a readable PNG: it begins otherwise");
+        }
+        CRC32 sum = new CRC32();
+        long packed = 0;
+        int type = 0;
+        for (int at = 8; type != IEND; ) {
+            int length = at <= png.limit() - CHUNK ? png.getInt(at) : -1;
+            if (length < 0 || length > png.limit() - at - CHUNK) {
+                throw badInput(source, "not a readable PNG: it is cut short");
+            }
+            type = png.getInt(at + 4);
+            sum.reset();
+            sum.update(bytes, at + 4, length + 4);
+            if ((int) sum.getValue() != png.getInt(at + 8 + length)) {
+                throw badInput(source, "not a readable PNG: it is damaged (checksum)");
+            }
+            packed += type == IDAT ? length : 0;
+            at += length + CHUNK;
+        }
+        int width = png.getInt(16);
+        int height = png.getInt(20);
+        if (width < 1 || height < 1 || (long) width * height > MAX_PIXELS) {
+            throw badInput(source, "the image is empty or too large: " + width + "x" + height);
+        }
+        int depth = png.get(24);
+        if ((png.get(COLOUR) != PALETTE && png.get(COLOUR) != GREY) || depth < 1 || depth > 8) {
+            throw badInput(source, "not an image of labels: it has neither a palette nor 8-bit grey levels");
+        }
+        if (packed * MAX_PACKING < (long) height * (((long) width * depth + 7) / 8)) {
+            throw badInput(source, "not a readable PNG: too few data for " + width + "x" + height + " pixels");
+        }
+    }
+
+    private static byte[] samples(Raster raster) {
+        int width = raster.getWidth();
+        byte[] samples = new byte[width * raster.getHeight()];
+        int[] row = new int[width];
+        for (int y = 0; y < raster.getHeight(); y++) {
+            raster.getSamples(0, y, width, 1, 0, row);
+            for (int x = 0; x < width; x++) {
+                samples[y * width + x] = (byte) row[x];
+            }
+        }
+        return samples;
+    }
+
+    /** Makes 255 label 1, where there is nothing but it and 0. */
+    private static void readMask(byte[] labels) {
+        for (byte label : labels) {
+            if (label != 0 && label != -1) {
+                return;
+            }
+        }
+        for (int i = 0; i < labels.length; i++) {
+            labels[i] = (byte) (labels[i] & 1);
+        }
+    }
+}

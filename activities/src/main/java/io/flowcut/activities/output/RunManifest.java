@@ -1,0 +1,100 @@
+package io.flowcut.activities.output;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Garbage;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What the last run into an output folder refers to. The store keeps it, and with it all artifacts that the run's outputs
+ * were made from; a later run into the same folder takes its place.
+ *
+ * @param output URI of the output folder
+ * @param name name of the dataset
+ * @param finished when the outputs were put together, ISO 8601 in UTC
+ * @param digest SHA-256 of both label files, by which run.json knows them too; empty in manifests of FlowCut 0.1.0
+ * @param references where everything is reached from
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record RunManifest(String output, String name, String finished, String digest, List<ArtifactRef> references) {
+    /** What is staged has another URI than what is published. */
+    private static final Pattern STAGING = Pattern.compile("/" + Pattern.quote(OutputNames.STAGING) + "(/.*)?$");
+
+    public RunManifest {
+        // JSON of FlowCut 0.1.0 lacks it.
+        digest = digest == null ? "" : digest;
+        references = List.copyOf(references);
+    }
+
+    /** Where a run's outputs are published, when they are staged now. */
+    public static String published(String output) {
+        return STAGING.matcher(output).replaceFirst("");
+    }
+
+    /** The manifest of a run that is about to finish. */
+    public static RunManifest of(String output, String name, String digest, List<ArtifactRef> references) {
+        return new RunManifest(published(output), name, Instant.now().toString(), digest, references);
+    }
+
+    /** The name of the manifest in the store. */
+    public String id() {
+        return id(output);
+    }
+
+    private static String id(String output) {
+        return Sha256.of(output.replaceAll("/+$", "")).substring(0, 32);
+    }
+
+    /** What the last run into an output folder refers to; empty when the store has no such run. */
+    public static Optional<RunManifest> find(ArtifactStore store, String output) {
+        return store.kept(id(output)).flatMap(content -> read(id(output), content));
+    }
+
+    /** What the last runs into all output folders refer to. */
+    public static List<RunManifest> all(ArtifactStore store) {
+        return new Garbage(store)
+                .manifests().entrySet().stream()
+                        .flatMap(entry -> read(entry.getKey(), entry.getValue()).stream())
+                        .toList();
+    }
+
+    public void write(ArtifactStore store) {
+        store.keep(id(), json());
+    }
+
+    /** What {@link #read} reads. */
+    public byte[] json() {
+        return Json.bytes(this);
+    }
+
+    /**
+     * Reads a manifest.
+     *
+     * @param id its name in the store
+     * @return empty when it is that of something else than a run into a folder, such as a training
+     * @throws FlowCutException of type Storage when it is none
+     */
+    public static Optional<RunManifest> read(String id, byte[] content) {
+        try {
+            JsonNode node = Json.COMPACT.readTree(content);
+            if (!node.isObject()) {
+                throw new IOException("not a JSON object");
+            }
+            return node.has("output")
+                    ? Optional.of(Json.COMPACT.treeToValue(node, RunManifest.class))
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw FlowCutException.storage("manifest " + id, "damaged: nothing is removed while it is there", e);
+        }
+    }
+}

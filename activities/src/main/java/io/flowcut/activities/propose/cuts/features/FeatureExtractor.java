@@ -1,0 +1,20 @@
+package io.flowcut.activities.propose.cuts.features;
+
+import io.flowcut.activities.base.step.FrameMethod;
+import java.util.List;
+
+/** Makes token features of a frame and of its flow. */
+public interface FeatureExtractor extends FrameMethod {
+
+    /**
+     * Features of several frames of the same size; the flow's are zero where a frame has no flow.
+     *
+     * @return those of each frame, in order
+     */
+    List<FrameFeatures> extractAll(List<FrameContext> contexts);
+
+    /** Whether this wants to know what moves by more than the flow of a frame. */
+    default boolean asksWhatMoves() {
+        return false;
+    }
+}

@@ -1,0 +1,140 @@
+package io.flowcut.activities.propose.cuts.features;
+
+import io.flowcut.activities.flow.FlowColourWheel;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.TensorNetwork;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.tokens.Distinction;
+import io.flowcut.activities.models.tokens.TokenNetwork;
+import io.flowcut.activities.propose.motion.foreground.MovingTokens;
+import io.flowcut.workflows.config.FeaturesConfig;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.ModelUse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Token features by a network, of the frame and of the colour wheel of its flow: in the paper, the keys of the last attention
+ * block of a self-supervised transformer (Caron et al., Emerging Properties in Self-Supervised Vision Transformers, ICCV
+ * 2021). Both go through the network in one batch, each image once. The last frame of a video, which has flow to the
+ * earlier frame alone, is drawn with that flow reversed.
+ *
+ * <p>How surely a token moves, which the quality of masks asks for, is measured by {@link ResidualMotion}, or by {@link MovingTokens} for networks to which the image of the flow says little.
+ *
+ * <p>Not thread-safe; holds the model, and native memory, until {@link #close()}.
+ */
+public final class NetworkFeatures implements FeatureExtractor {
+    /** To be raised when features change although model and configuration do not. */
+    private static final int VERSION = 1;
+
+    private final Model<TensorNetwork> model;
+    private final TokenNetwork network;
+    private final PlaneFilter filter = new PlaneFilter();
+    private final ResidualMotion residualMotion = new ResidualMotion(filter);
+
+    /**
+     * @param models where the model is, of the name {@code features.model}
+     * @throws FlowCutException of type MissingModel when there is no such model, of type Config when it does not take
+     *     images of {@code features.size}
+     */
+    public NetworkFeatures(FeaturesConfig config, ModelRuntime models) {
+        model = Architectures.open(models, config.model(), ModelCard.Kind.FEATURES, TensorNetwork.class);
+        try {
+            network = new TokenNetwork(config, model, model.card().input());
+        } catch (RuntimeException e) {
+            model.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public List<FrameFeatures> extractAll(List<FrameContext> contexts) {
+        if (contexts.isEmpty()) {
+            return List.of();
+        }
+        RgbImage first = contexts.get(0).frame();
+        int rows = network.grid().rows(first);
+        int columns = network.grid().columns(first);
+        boolean drawn = !model.card().alike();
+        List<RgbImage> wanted = new ArrayList<>(2 * contexts.size());
+        for (FrameContext context : contexts) {
+            wanted.add(context.frame());
+            if (drawn) {
+                flow(context).map(FlowColourWheel::render).ifPresent(wanted::add);
+            }
+        }
+        List<float[]> keys = network.run(wanted);
+        List<FrameFeatures> features = new ArrayList<>(contexts.size());
+        int next = 0;
+        for (FrameContext context : contexts) {
+            float[] rgb = keys.get(next++);
+            boolean moves = !context.flow().isEmpty();
+            float[] motion = motion(context, rows, columns);
+            if (drawn) {
+                float[] flow = moves ? keys.get(next++) : new float[rgb.length];
+                features.add(new FrameFeatures(rows, columns, rgb, flow, motion));
+            } else {
+                float[] flow = moves ? Distinction.ofMotion(motion) : new float[0];
+                features.add(
+                        new FrameFeatures(rows, columns, Distinction.ofAppearance(rgb, motion.length), flow, motion));
+            }
+        }
+        return features;
+    }
+
+    /** How surely each token moves. */
+    private float[] motion(FrameContext context, int rows, int columns) {
+        if (context.moving().isPresent()) {
+            MovingTokens moving = context.moving().get();
+            return filter.resize(moving.values(), moving.columns(), moving.rows(), 1, columns, rows);
+        }
+        return context.flow().isEmpty()
+                ? new float[rows * columns]
+                : residualMotion.process(context.flow(), rows, columns);
+    }
+
+    private static Optional<FlowField> flow(FrameContext context) {
+        return context.flow().forward().or(() -> context.flow().backward().map(NetworkFeatures::reversed));
+    }
+
+    private static FlowField reversed(FlowField field) {
+        float[] vectors = new float[field.vectors().length];
+        for (int i = 0; i < vectors.length; i++) {
+            vectors[i] = -field.vectors()[i];
+        }
+        return new FlowField(field.width(), field.height(), vectors);
+    }
+
+    @Override
+    public int batch(int width, int height) {
+        return network.batch(width, height);
+    }
+
+    @Override
+    public boolean asksWhatMoves() {
+        return model.card().alike();
+    }
+
+    @Override
+    public String identity() {
+        return "network-" + VERSION + "-" + model.identity() + "-motion-" + ResidualMotion.VERSION
+                + (asksWhatMoves() ? "-distinct-" + Distinction.VERSION + "-moving-" + MovingTokens.VERSION : "");
+    }
+
+    @Override
+    public Optional<ModelUse> model() {
+        return Optional.of(model.use());
+    }
+
+    @Override
+    public void close() {
+        filter.close();
+        model.close();
+    }
+}

@@ -1,0 +1,82 @@
+package io.flowcut.activities.propose.cuts.features;
+
+import io.flowcut.activities.flow.CameraMotion;
+import io.flowcut.activities.flow.CameraMotion.Homography;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.image.PlaneFilter;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * How surely each token of a frame moves against the camera. Motion that shows to one side of the frame only is noise or
+ * occlusion, so the two sides are joined by their geometric mean.
+ */
+final class ResidualMotion {
+    /** To be raised when the same frames give other values. */
+    static final int VERSION = 4;
+
+    /** Image width, in pixels, at which the noise below is given. */
+    private static final double REFERENCE_WIDTH = 432;
+    /** Smallest noise, in pixels at the reference width. */
+    private static final double NOISE_FLOOR = 0.1;
+    /** Median of absolute values to standard deviation of a Gaussian. */
+    private static final double MEDIAN_TO_DEVIATION = 1.4826;
+
+    /** Residual motion, in units of the noise, at which a token begins to count as moving, and does so in full. */
+    private static final double MOVING_FROM = 2.5;
+
+    private static final double MOVING_FULLY = 6;
+
+    private final PlaneFilter filter;
+    private final CameraMotion cameraMotion = new CameraMotion();
+
+    ResidualMotion(PlaneFilter filter) {
+        this.filter = filter;
+    }
+
+    /**
+     * Looks at a frame.
+     *
+     * @param flow to one side at least
+     * @return a number from 0 to 1 for each token of a grid laid over the frame
+     */
+    float[] process(FlowPair flow, int rows, int columns) {
+        Optional<FlowField> other = flow.forward().isPresent() ? flow.backward() : Optional.empty();
+        FlowField one = flow.forward().or(flow::backward).orElseThrow();
+        float[] residual = residual(one);
+        if (other.isPresent()) {
+            float[] second = residual(other.get());
+            for (int i = 0; i < residual.length; i++) {
+                residual[i] = (float) Math.sqrt((double) residual[i] * second[i]);
+            }
+        }
+        float[] moving = filter.resize(residual, one.width(), one.height(), 1, columns, rows);
+        float[] sorted = moving.clone();
+        Arrays.sort(sorted);
+        double noise = Math.max(
+                MEDIAN_TO_DEVIATION * sorted[sorted.length / 2],
+                NOISE_FLOOR * Math.max(one.width(), one.height()) / REFERENCE_WIDTH);
+        for (int i = 0; i < moving.length; i++) {
+            double step =
+                    Math.log(Math.max(moving[i] / noise, 1e-3) / MOVING_FROM) / Math.log(MOVING_FULLY / MOVING_FROM);
+            moving[i] = (float) Math.min(1, Math.max(0, step));
+        }
+        return moving;
+    }
+
+    /** Distance of each pixel from where the camera's motion alone would take it. */
+    private float[] residual(FlowField flow) {
+        Homography camera = cameraMotion.process(flow);
+        float[] vectors = flow.vectors();
+        float[] residual = new float[vectors.length / 2];
+        for (int i = 0; i < residual.length; i++) {
+            int x = i % flow.width();
+            int y = i / flow.width();
+            double scale = camera.scale(x, y);
+            residual[i] = (float) Math.hypot(
+                    x + vectors[2 * i] - camera.x(x, y, scale), y + vectors[2 * i + 1] - camera.y(x, y, scale));
+        }
+        return residual;
+    }
+}

@@ -1,0 +1,90 @@
+package io.flowcut.activities.propose.cuts.ncut;
+
+import io.flowcut.activities.base.step.FrameStep;
+import io.flowcut.activities.base.step.Lending;
+import io.flowcut.activities.base.step.Records;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.objects.ProposalCodec;
+import io.flowcut.activities.propose.cuts.features.FeaturesCodec;
+import io.flowcut.activities.propose.cuts.features.FrameFeatures;
+import io.flowcut.workflows.config.NcutConfig;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Token masks of each frame, cut from its features. */
+public final class NcutStep implements FrameStep<byte[]> {
+    /** To be raised whenever the same features give other masks. */
+    private static final int VERSION = 5;
+    /** Bytes for each feature of a token: as read, weighted, and as OpenBLAS takes it, 4 each; and the record. */
+    private static final long BYTES_PER_FEATURE = 14;
+    /** Bytes a token for the vectors of the eigensolver and for masks. */
+    private static final long BYTES_PER_TOKEN = 560;
+    /** Bytes for a tile of affinities, whatever the size of the frame. */
+    private static final long BYTES_PER_FRAME = 2 << 20;
+
+    private final Records features;
+    private final Lending<NormalizedCut> cutters;
+    /** The record that is read next, where {@link #bytes} looked at it. */
+    private byte @Nullable [] next;
+
+    private long bytes;
+    private final FeaturesCodec codec = new FeaturesCodec();
+
+    /** @param features features of the chunk, all of one size; closed with this */
+    public NcutStep(Records features, NcutConfig config) {
+        this.features = features;
+        cutters = new Lending<>(() -> new NormalizedCut(config), cutter -> {});
+    }
+
+    private static long bytes(FrameFeatures frame) {
+        long tokens = frame.tokens();
+        return BYTES_PER_FRAME
+                + BYTES_PER_FEATURE * (frame.rgb().length + frame.flow().length)
+                + BYTES_PER_TOKEN * tokens
+                + tokens * tokens / Byte.SIZE;
+    }
+
+    /**
+     * The key of the token masks of a chunk.
+     *
+     * @param features key of its features
+     */
+    public static StepKey key(StepKey features, NcutConfig config) {
+        return StepKey.of("ncut", VERSION).input(features.hex()).config(config);
+    }
+
+    @Override
+    public byte[] read(int frame) {
+        byte[] record = next == null ? features.next() : next;
+        next = null;
+        return record;
+    }
+
+    @Override
+    public List<byte[]> compute(List<byte[]> inputs) {
+        return inputs.stream()
+                .map(codec::decode)
+                .map(frame -> ProposalCodec.encode(
+                        frame.columns(), frame.rows(), cutters.with(cutter -> cutter.process(frame))))
+                .toList();
+    }
+
+    @Override
+    public long bytes() {
+        if (bytes == 0) {
+            next = features.next();
+            bytes = bytes(codec.decode(next));
+        }
+        return bytes;
+    }
+
+    @Override
+    public int place() {
+        return 2;
+    }
+
+    @Override
+    public void close() {
+        features.close();
+    }
+}

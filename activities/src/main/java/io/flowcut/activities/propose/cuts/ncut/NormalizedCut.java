@@ -1,0 +1,110 @@
+package io.flowcut.activities.propose.cuts.ncut;
+
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.propose.cuts.features.FrameFeatures;
+import io.flowcut.activities.propose.cuts.ncut.LanczosEigensolver.Eigenvector;
+import io.flowcut.workflows.config.NcutConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Token masks of a frame by repeated normalised cuts of its affinity graph (Shi and Malik 2000; MaskCut, Wang et al.
+ * 2023, with the affinity of FlowCut, arXiv 2505.13174).
+ *
+ * <p>The affinity of the first mask serves all: masking a token clears its row and its column. From the second mask on, one
+ * that overlaps an earlier one with an IoU above 0.5, or that covers at most {@code ncut.minArea} of the tokens, ends the
+ * search.
+ *
+ * <p>Working memory is reused from frame to frame: an instance serves one caller at a time.
+ */
+public final class NormalizedCut {
+    private static final double SAME_MASK_IOU = 0.5;
+
+    private final NcutConfig config;
+    private @Nullable LanczosEigensolver solver;
+
+    public NormalizedCut(NcutConfig config) {
+        this.config = config;
+    }
+
+    /**
+     * The masks of a frame, in the order in which they were found; disjoint, none empty, at most {@code ncut.maxMasks}. A
+     * grid of one token has none.
+     */
+    public List<FrameObject> process(FrameFeatures frame) {
+        return process(frame, eigenvector -> {});
+    }
+
+    /** @param solved is told the eigenvector of each cut, also of the last one, whose mask may be refused */
+    List<FrameObject> process(FrameFeatures frame, Consumer<Eigenvector> solved) {
+        int tokens = frame.tokens();
+        if (tokens < 2) {
+            return List.of();
+        }
+        if (solver == null || solver.tokens() != tokens) {
+            solver = new LanczosEigensolver(tokens);
+        }
+        TokenFeatures features = TokenFeatures.of(frame, config.alpha());
+        AffinityGraph graph = AffinityGraph.of(features, config);
+        MaskScore score = new MaskScore(frame, features);
+        List<FrameObject> masks = new ArrayList<>();
+        List<byte[]> components = new ArrayList<>();
+        byte[] covered = new byte[tokens];
+        // Each cut starts from the vector of the one before.
+        double[] near = new double[tokens];
+        while (components.size() < config.maxMasks()) {
+            Eigenvector eigenvector = solver.process(graph, near);
+            solved.accept(eigenvector);
+            near = eigenvector.values();
+            byte[] component =
+                    Bipartition.of(near, frame.rows(), frame.columns()).component();
+            if (!components.isEmpty() && isLast(component, components)) {
+                break;
+            }
+            components.add(component);
+            byte[] rest = new byte[tokens];
+            for (int i = 0; i < tokens; i++) {
+                rest[i] = (byte) (component[i] & ~covered[i]);
+            }
+            if (area(rest) > 0) {
+                double value = score.of(rest, component, covered, eigenvector.eigenvalue());
+                masks.add(new FrameObject(Rle.encode(new BinaryMask(frame.columns(), frame.rows(), rest)), value));
+            }
+            for (int i = 0; i < tokens; i++) {
+                covered[i] |= component[i];
+            }
+            graph.mask(component);
+        }
+        return masks;
+    }
+
+    private boolean isLast(byte[] component, List<byte[]> earlier) {
+        if ((double) area(component) / component.length <= config.minArea()) {
+            return true;
+        }
+        for (byte[] other : earlier) {
+            int both = 0;
+            int either = 0;
+            for (int i = 0; i < component.length; i++) {
+                both += component[i] & other[i];
+                either += component[i] | other[i];
+            }
+            if (both > SAME_MASK_IOU * either) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static int area(byte[] mask) {
+        int area = 0;
+        for (byte token : mask) {
+            area += token;
+        }
+        return area;
+    }
+}

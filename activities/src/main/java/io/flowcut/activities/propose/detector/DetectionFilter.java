@@ -1,0 +1,73 @@
+package io.flowcut.activities.propose.detector;
+
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Chooses the detections that are tracked, and puts their scores on one scale for all detectors.
+ *
+ * @param classes the class of the labels for each of the detector's classes that is wanted
+ * @param minScore the detector's score that becomes one half, which a track needs in one frame
+ */
+public record DetectionFilter(Map<String, String> classes, double minScore) {
+    /** To be raised whenever the same detections give other objects. */
+    private static final int VERSION = 1;
+
+    private static final KeyFrameCodec CODEC = new KeyFrameCodec();
+
+    /** Divides the log-odds, so that a detection with a sixth of the odds of the minimum score has the default of matching.minMaskScore. */
+    private static final double TEMPERATURE = 3;
+
+    /** Weaker ones are not worth a mask. */
+    private static final double WEAKEST = 0.3;
+
+    private static final double CERTAIN = 1 - 1e-6;
+
+    /** IoU of two boxes that would get the same mask. */
+    private static final double SAME_BOX = 0.85;
+
+    /** @param classes digest of the wanted classes; empty for all */
+    public static StepKey key(StepKey detections, String classes, double minScore) {
+        return StepKey.of("chosen detections", VERSION)
+                .input(detections.hex())
+                .input(classes)
+                .input("from " + minScore);
+    }
+
+    /** From a record of {@code DetectStep} to one of the same form. */
+    public byte[] process(byte[] record) {
+        return CODEC.encode(CODEC.decode(record)
+                .map(found ->
+                        new FrameObjects(found.frame(), found.width(), found.height(), process(found.objects()))));
+    }
+
+    /** @param detections the best first */
+    List<FrameObject> process(List<FrameObject> detections) {
+        List<FrameObject> kept = new ArrayList<>();
+        List<Box> boxes = new ArrayList<>();
+        for (FrameObject one : detections) {
+            String name = classes.get(Objects.requireNonNull(one.category()));
+            double score = 1 / (1 + Math.exp((logOdds(minScore) - logOdds(one.score())) / TEMPERATURE));
+            Box box = one.mask().box();
+            if (name != null
+                    && score >= WEAKEST
+                    && (!one.boxOnly() || boxes.stream().noneMatch(other -> other.iou(box) > SAME_BOX))) {
+                kept.add(new FrameObject(one.mask(), one.boxOnly(), score, one.colours(), null, name, null));
+                boxes.add(box);
+            }
+        }
+        return kept;
+    }
+
+    private static double logOdds(double score) {
+        double bounded = Math.max(1 - CERTAIN, Math.min(CERTAIN, score));
+        return Math.log(bounded / (1 - bounded));
+    }
+}

@@ -1,0 +1,91 @@
+package io.flowcut.activities.propose.detector;
+
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.runtime.Lease;
+import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.DetectorCard;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.propose.model.TrainedModels;
+import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.ModelUse;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * A detector of the model cache, or a model that FlowCut trained, before it is loaded.
+ *
+ * @param identity tells apart whatever gives other detections
+ * @param uses what the statistics of its step name
+ * @param open loads it; the caller closes it
+ */
+public record DetectorModel(DetectorCard card, String identity, List<ModelUse> uses, Supplier<Detector> open) {
+    /** The minimum score of a trained model that predicts boxes. */
+    private static final double CONFIDENT = 0.5;
+
+    /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when there is no such model */
+    public static DetectorModel find(String name, ModelRuntime runtime, TrainedModels trained) {
+        if (trained.has(name)) {
+            return trained(name, trained.find(name));
+        }
+        Supplier<Model<Detector>> opening =
+                () -> Architectures.open(runtime, name, ModelCard.Kind.DETECTOR, Detector.class);
+        try (Model<Detector> model = opening.get()) {
+            return new DetectorModel(
+                    model.card().detector().orElseThrow(),
+                    model.identity(),
+                    List.of(model.use()),
+                    () -> new Cached(opening.get()));
+        }
+    }
+
+    private static DetectorModel trained(String name, TrainedModels.Found model) {
+        InstanceModel.Summary summary = model.summary();
+        if (!summary.seesSingleFrames()) {
+            throw new FlowCutException(
+                    ErrorType.CONFIG,
+                    "detector.model: " + name
+                            + " needs neighbouring frames, so it is no detector; run it with flowcut predict");
+        }
+        // Its graph resizes the images, so the side in the card is not used.
+        DetectorCard card = new DetectorCard(
+                summary.classes(), true, summary.finalMasks() ? CONFIDENT : PredictionConfig.DEFAULT.minScore(), 256);
+        return new DetectorModel(
+                card, summary.digest() + " at full size, version 2", List.of(), () -> new Trained(model.open()));
+    }
+
+    private record Cached(Model<Detector> model) implements Detector {
+        @Override
+        public List<FrameObject> detect(RgbImage image) {
+            return model.run("an image", detector -> detector.detect(image));
+        }
+
+        @Override
+        public void close() {
+            model.close();
+        }
+    }
+
+    private record Trained(Lease<InstanceModel> lease) implements Detector {
+        @Override
+        public List<FrameObject> detect(RgbImage image) {
+            return lease.model().detect(image, FLOOR).stream()
+                    .map(object ->
+                            object.with(null, Objects.requireNonNullElse(object.category(), ClassNames.NONE), null))
+                    .toList();
+        }
+
+        @Override
+        public void close() {
+            lease.close();
+        }
+    }
+}

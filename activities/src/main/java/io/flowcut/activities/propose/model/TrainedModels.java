@@ -1,0 +1,190 @@
+package io.flowcut.activities.propose.model;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.runtime.Lease;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.models.trained.InstanceModel.Summary;
+import io.flowcut.activities.models.trained.ModelDescription;
+import io.flowcut.activities.models.trained.Trainable;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the models that {@code flowcut train} wrote, in folders, the model cache and S3, for the runtime to run. A name may stand for
+ * another model at any time, so its files are looked at whenever it is asked for. Thread-safe.
+ */
+public final class TrainedModels {
+    private final ModelRuntime runtime;
+    private final List<Trainable> architectures;
+    private final ObjectnessNetwork objectness;
+    private final FileSystem files;
+
+    /** By the state of a model's files. Every activity asks, also on workers that never load the model. */
+    private final Cache<List<FileSystem.Entry>, Summary> summaries =
+            Caffeine.newBuilder().maximumSize(1000).build();
+
+    /**
+     * @param runtime unloads the models when it is closed
+     * @param objectness gives patch descriptors to the models that need them
+     */
+    public TrainedModels(
+            ModelRuntime runtime, List<Trainable> architectures, ObjectnessNetwork objectness, FileSystem files) {
+        this.runtime = runtime;
+        this.architectures = architectures;
+        this.objectness = objectness;
+        this.files = files;
+    }
+
+    /**
+     * The model that a name stands for now, which is not loaded for that.
+     *
+     * @param name as {@code prediction.model} says
+     * @throws FlowCutException of type MissingModel when there is none
+     */
+    public Found find(String name) {
+        List<FileSystem.Entry> state = files(name, place(name));
+        Summary summary = summaries.get(state, any -> read(name, state, folder -> summary(name, folder), none -> {}));
+        return new Found(summary, () -> runtime.trained(summary.digest(), () -> load(name, state, summary)));
+    }
+
+    /** A model as it was found. A step takes its key and its network from the same one, so that they cannot differ. */
+    public record Found(Summary summary, Supplier<Lease<InstanceModel>> leases) {
+        /**
+         * Loads it, unless it is loaded.
+         *
+         * @throws FlowCutException of type MissingModel when it cannot be loaded; Storage when it has been replaced, so that the next
+         *     attempt finds its successor
+         */
+        public Lease<InstanceModel> open() {
+            return leases.get();
+        }
+    }
+
+    private InstanceModel load(String name, List<FileSystem.Entry> state, Summary summary) {
+        return read(
+                name,
+                state,
+                folder -> architecture(Location.of(folder)).open(name, folder, summary, runtime, objectness),
+                InstanceModel::close);
+    }
+
+    /**
+     * Reads files that must be in the given state.
+     *
+     * @param discard gets what was read of other ones
+     */
+    private <T> T read(String name, List<FileSystem.Entry> state, Function<Path, T> reader, Consumer<T> discard) {
+        T result;
+        try (WorkFolder work = new WorkFolder()) {
+            result = reader.apply(folder(name, work.path()));
+        } catch (FlowCutException e) {
+            throw isUnchanged(state) ? e : replaced(name, e);
+        }
+        if (!isUnchanged(state)) {
+            discard.accept(result);
+            throw replaced(name, null);
+        }
+        return result;
+    }
+
+    private boolean isUnchanged(List<FileSystem.Entry> state) {
+        return state.stream().allMatch(file -> files.stat(file.location()).equals(Optional.of(file)));
+    }
+
+    private static FlowCutException replaced(String name, @Nullable Throwable cause) {
+        return FlowCutException.storage(name, "the model was replaced while it was read", cause);
+    }
+
+    /** Whether a name is that of a model which FlowCut trained. */
+    public boolean has(String name) {
+        return files.stat(place(name).resolve(ModelDescription.FILE)).isPresent();
+    }
+
+    /**
+     * Looks whether a model is there, without loading it.
+     *
+     * @return the engine that runs it
+     * @throws FlowCutException of type MissingModel when it is not
+     */
+    public String check(String name) {
+        files(name, place(name));
+        return architecture(place(name)).engine();
+    }
+
+    /** The folder with the files of a model; what has none is copied into the given one. */
+    private Path folder(String name, Path work) {
+        Location place = place(name);
+        if (place.path().isEmpty()) {
+            for (FileSystem.Entry file : files(name, place)) {
+                files.copy(
+                        file.location(),
+                        Location.of(work.resolve(file.location().name())));
+            }
+        }
+        return place.path().orElse(work);
+    }
+
+    private Location place(String name) {
+        try {
+            return name.contains("/")
+                    ? Location.of(name)
+                    : Location.of(runtime.cache().root().resolve(name));
+        } catch (FlowCutException e) {
+            throw missing(name, "not a folder, a file: URI, s3://bucket/prefix, or a name");
+        }
+    }
+
+    /** The files that inference needs. */
+    private List<FileSystem.Entry> files(String name, Location place) {
+        return List.of(
+                file(name, place, ModelDescription.FILE),
+                file(name, place, architecture(place).file()));
+    }
+
+    private FileSystem.Entry file(String name, Location place, String file) {
+        return files.stat(place.resolve(file))
+                .orElseThrow(() ->
+                        missing(name, "no " + file + " in " + place + "; expected a model that flowcut train wrote"));
+    }
+
+    /** The first one whose file is there, or else the last. */
+    private Trainable architecture(Location place) {
+        return architectures.stream()
+                .filter(one -> files.stat(place.resolve(one.file())).isPresent())
+                .findFirst()
+                .orElse(architectures.get(architectures.size() - 1));
+    }
+
+    private Summary summary(String name, Path folder) {
+        Sha256 digest = new Sha256();
+        for (FileSystem.Entry entry : files(name, Location.of(folder))) {
+            Path file = folder.resolve(entry.location().name());
+            try {
+                digest.bytes(Sha256.of(file).getBytes(StandardCharsets.US_ASCII));
+            } catch (IOException e) {
+                throw missing(name, file + " cannot be read: " + e.getMessage());
+            }
+        }
+        return architecture(Location.of(folder)).summary(folder, digest.hex());
+    }
+
+    private static FlowCutException missing(String name, String cause) {
+        return new FlowCutException(ErrorType.MISSING_MODEL, "prediction.model: " + name + ": " + cause);
+    }
+}

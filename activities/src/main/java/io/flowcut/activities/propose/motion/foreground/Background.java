@@ -1,0 +1,266 @@
+package io.flowcut.activities.propose.motion.foreground;
+
+import io.flowcut.activities.flow.CameraMotion.Homography;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.propose.motion.foreground.MotionEvidence.Evidence;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the outlines of objects by what is behind them. The camera's motion lays the images of a shot over each other. Where
+ * a pixel looks other than its place does while it is ground, there is an object; where it looks the same, there is ground.
+ *
+ * <p>How alike the images of a place usually are is measured as well: water and leaves look other all the time, and say
+ * little.
+ */
+public final class Background {
+    /** Pixels along the side of a token. */
+    public static final int FINER = 4;
+
+    /** Images are compared with every sixth one that is at most so many frames away. */
+    private static final int REACH = 30;
+
+    private static final int EVERY = 6;
+    /** Difference of colours, in units of Lab, over which likeness fades. */
+    private static final double COLOUR = 6;
+    /** OpenCV's L, in bytes, is 2.55 times as large as L. Here its square counts. */
+    private static final float LIGHTNESS = 1 / (2.55f * 2.55f);
+
+    /** Share of the images that show a place as ground from which its appearance is known in full. */
+    private static final float KNOWN = 1 / 6f;
+    /** What it adds to an object that a pixel looks other than its place, */
+    private static final float OTHER = 0.9f;
+    /** and what it takes away that it looks the same. */
+    private static final float SAME = 0.7f;
+
+    private static final float[] LIKENESS = new float[512];
+
+    static {
+        for (int i = 0; i < LIKENESS.length; i++) {
+            LIKENESS[i] = (float) Math.exp(-i / (2 * COLOUR * COLOUR));
+        }
+    }
+
+    private final int width;
+    private final int height;
+    private final List<byte[]> pictures = new ArrayList<>();
+    /** Of every sixth image the least and the greatest values around each pixel: the camera is not known to a pixel. */
+    private final List<byte[]> least = new ArrayList<>();
+
+    private final List<byte[]> greatest = new ArrayList<>();
+
+    public Background(int rows, int columns) {
+        width = FINER * columns;
+        height = FINER * rows;
+    }
+
+    /** Adds the next frame of the shot. */
+    public void add(RgbImage frame) {
+        try (Mat picture = PlaneFilter.picture(frame, width, height);
+                Mat around = new Mat();
+                Mat square = new Mat()) {
+            opencv_imgproc.cvtColor(picture, picture, opencv_imgproc.COLOR_RGB2Lab);
+            if (pictures.size() % EVERY == 0) {
+                opencv_imgproc.erode(picture, around, square);
+                least.add(bytes(around));
+                opencv_imgproc.dilate(picture, around, square);
+                greatest.add(bytes(around));
+            }
+            pictures.add(bytes(picture));
+        }
+    }
+
+    private byte[] bytes(Mat picture) {
+        byte[] bytes = new byte[3 * width * height];
+        picture.data().get(bytes);
+        return bytes;
+    }
+
+    /** How alike a pixel of a frame is to a pixel of every sixth image. */
+    private interface Likeness {
+        float of(int pixel, int key, int place);
+    }
+
+    /** For each pixel the mean likeness to images that show its place as ground, and how surely one does, from 0 to 1. */
+    private record Likenesses(float[] likeness, float[] known) {}
+
+    /**
+     * Corrects what is known of the pixels of a shot.
+     *
+     * @param objects by frame and pixel: above 0.5 is an object, 0 surely ground
+     * @param evidence with the camera's motion, in cells of {@code grid}
+     * @return what was added to each pixel, before it was held between 0 and 1
+     */
+    float[][] process(float[][] objects, List<Evidence> evidence, FlowField grid) {
+        @Nullable Homography[][] ways = ways(evidence);
+        Likenesses[] now = new Likenesses[objects.length];
+        IntStream.range(0, now.length)
+                .parallel()
+                .forEach(t -> now[t] =
+                        compare(ways[t], objects, grid, (i, key, place) -> likeness(pictures.get(t), i, key, place)));
+        float[][] changes = new float[objects.length][];
+        IntStream.range(0, now.length)
+                .parallel()
+                .forEach(t -> changes[t] = change(
+                        now[t],
+                        compare(
+                                ways[t],
+                                objects,
+                                grid,
+                                (i, key, place) -> now[key * EVERY].likeness()[place])));
+        for (int t = 0; t < objects.length; t++) {
+            float[] change = changes[t];
+            for (int i = 0; i < change.length; i++) {
+                objects[t][i] = Math.min(1, Math.max(0, objects[t][i] + change[i]));
+            }
+        }
+        return changes;
+    }
+
+    /** The images of the shot in Lab, 3 bytes a pixel. */
+    List<byte[]> pictures() {
+        return pictures;
+    }
+
+    /**
+     * How a frame differs from another one that the camera's motion lays over it, in levels of a channel.
+     *
+     * @return empty where there is no such frame, or the camera's way to it is not known
+     */
+    Optional<float[]> difference(int frame, int other, List<Evidence> evidence, FlowField grid, PlaneFilter filter) {
+        if (other < 0 || other >= pictures.size()) {
+            return Optional.empty();
+        }
+        Optional<Homography> way = Optional.of(Homography.IDENTITY);
+        for (int t = frame; t != other; t += Integer.signum(other - frame)) {
+            Optional<Homography> step =
+                    other > frame ? evidence.get(t).next() : evidence.get(t).last();
+            way = way.flatMap(sofar -> step.map(next -> next.after(sofar)));
+        }
+        return way.map(known ->
+                        new Homography(new double[] {1, 0, -0.5, 0, 1, -0.5, 0, 0, 1}).after(inPixels(known, grid)))
+                .map(map -> filter.difference(pictures.get(frame), pictures.get(other), map.values(), width, height));
+    }
+
+    /** What the appearance of the pixels adds to an object, by how alike their places are now and usually. */
+    private static float[] change(Likenesses now, Likenesses usual) {
+        float[] change = new float[now.known().length];
+        for (int i = 0; i < change.length; i++) {
+            float alike = now.likeness()[i];
+            float expected = usual.likeness()[i];
+            change[i] = now.known()[i] * (OTHER * Math.max(0, expected - alike) - SAME * Math.min(expected, alike));
+        }
+        return change;
+    }
+
+    /** The camera's motion from each frame to every other sixth one that is near enough. */
+    private @Nullable Homography[][] ways(List<Evidence> evidence) {
+        @Nullable Homography[][] ways = new @Nullable Homography[evidence.size()][least.size()];
+        for (int key = 0; key < least.size(); key++) {
+            walk(ways, key, -1, evidence, Evidence::next);
+            walk(ways, key, 1, evidence, Evidence::last);
+        }
+        return ways;
+    }
+
+    private static void walk(
+            @Nullable Homography[][] ways,
+            int key,
+            int step,
+            List<Evidence> evidence,
+            Function<Evidence, Optional<Homography>> camera) {
+        Homography way = Homography.IDENTITY;
+        for (int t = key * EVERY + step; t >= 0 && t < ways.length && Math.abs(t - key * EVERY) <= REACH; t += step) {
+            Optional<Homography> motion = camera.apply(evidence.get(t));
+            if (motion.isEmpty()) {
+                return;
+            }
+            way = way.after(motion.get());
+            ways[t][key] = way;
+        }
+    }
+
+    private Likenesses compare(@Nullable Homography[] ways, float[][] objects, FlowField grid, Likeness likeness) {
+        float[] sum = new float[width * height];
+        float[] ground = new float[width * height];
+        int seen = 0;
+        for (int key = 0; key < ways.length; key++) {
+            Homography way = ways[key];
+            if (way == null) {
+                continue;
+            }
+            seen++;
+            float[] there = objects[key * EVERY];
+            int[] places = places(way, grid);
+            for (int i = 0; i < places.length; i++) {
+                int place = places[i];
+                if (place >= 0 && there[place] < 0.5f) {
+                    float weight = 1 - 2 * there[place];
+                    ground[i] += weight;
+                    sum[i] += weight * likeness.of(i, key, place);
+                }
+            }
+        }
+        for (int i = 0; i < sum.length; i++) {
+            sum[i] /= Math.max(ground[i], 1e-3f);
+            ground[i] = Math.min(1, ground[i] / Math.max(1, KNOWN * seen));
+        }
+        return new Likenesses(sum, ground);
+    }
+
+    private float likeness(byte[] picture, int pixel, int key, int place) {
+        byte[] low = least.get(key);
+        byte[] high = greatest.get(key);
+        int i = 3 * pixel;
+        int j = 3 * place;
+        float square = LIGHTNESS * beyond(picture[i], low[j], high[j])
+                + beyond(picture[i + 1], low[j + 1], high[j + 1])
+                + beyond(picture[i + 2], low[j + 2], high[j + 2]);
+        return LIKENESS[Math.min(LIKENESS.length - 1, (int) square)];
+    }
+
+    /** Square of how far a value lies outside of a range. */
+    private static int beyond(byte value, byte low, byte high) {
+        int v = value & 0xff;
+        int off = Math.max(0, Math.max((low & 0xff) - v, v - (high & 0xff)));
+        return off * off;
+    }
+
+    /** A way in cells as one from the middle of a pixel to a place that is counted from the corner of the image. */
+    private Homography inPixels(Homography way, FlowField grid) {
+        double across = (double) width / grid.width();
+        double down = (double) height / grid.height();
+        Homography toCells = new Homography(
+                new double[] {1 / across, 0, 0.5 / across - 0.5, 0, 1 / down, 0.5 / down - 0.5, 0, 0, 1});
+        Homography toPixels = new Homography(new double[] {across, 0, across / 2, 0, down, down / 2, 0, 0, 1});
+        return toPixels.after(way).after(toCells);
+    }
+
+    /** For each pixel the one that the camera's motion leads to; -1 outside. */
+    private int[] places(Homography way, FlowField grid) {
+        int[] places = new int[width * height];
+        double[] map = inPixels(way, grid).values();
+        for (int y = 0, i = 0; y < height; y++) {
+            double u = map[1] * y + map[2];
+            double v = map[4] * y + map[5];
+            double w = map[7] * y + map[8];
+            for (int x = 0; x < width; x++, i++, u += map[0], v += map[3], w += map[6]) {
+                double scale = 1 / w;
+                double column = u * scale;
+                double row = v * scale;
+                places[i] = column >= 0 && row >= 0 && column < width && row < height
+                        ? ((int) row) * width + (int) column
+                        : -1;
+            }
+        }
+        return places;
+    }
+}

@@ -1,0 +1,160 @@
+package io.flowcut.activities.propose.motion.foreground;
+
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.propose.motion.foreground.MotionEvidence.Evidence;
+import io.flowcut.activities.shots.FrameTokens;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * All that speaks for or against an object at each pixel of a shot, as {@link FusionNetwork} is shown it. The network learned from
+ * such numbers: after a change of them, or of what they are made of, measure it, and a new training beside it. Thread-safe.
+ */
+final class Cues {
+    /** What is left of the trust after each frame: in objectness, which few frames have, and in what was found in the others. */
+    private static final float OBJECTNESS_FADING = 0.85f;
+
+    private static final float FOUND_FADING = 0.7f;
+    /** Frames to each side whose images are laid over a frame: what is slow shows only in the farther ones. */
+    private static final int[] BESIDE = {1, 3};
+    /** Difference of two images, in levels of a channel, that counts half. */
+    private static final float DIFFERENCE = 7;
+    /** Motion in cells that noise makes. */
+    private static final double NOISE = 0.05;
+    /** Levels of L, a and b that an image has to each side of their middle, for the most part. */
+    private static final float[] LEVELS = {128, 64, 64};
+
+    private final ShotForeground shot;
+    private final FlowField grid;
+    private final AlongFlow along;
+    private final ShotColours colours;
+    private final float[][] objectness;
+    private final float[][] foundBeside;
+    /** The speed of what moves in the shot, in cells a frame. */
+    private final float usualSpeed;
+
+    /** @param flows of each frame, on the coarse grid */
+    Cues(ShotForeground shot, List<FlowPair> flows, List<FrameTokens> tokens, PlaneFilter filter) {
+        this.shot = shot;
+        grid = flows.get(0).forward().orElseThrow();
+        along = new AlongFlow(flows);
+        colours = new ShotColours(shot.background().pictures(), shot.objects(), shot.width(), shot.height(), filter);
+        objectness = along.carry(t -> onGrid(tokens.get(t).objectness(), filter), OBJECTNESS_FADING, 1);
+        foundBeside = along.carry(
+                t -> filter.resize(shot.objects()[t], shot.width(), shot.height(), 1, grid.width(), grid.height()),
+                FOUND_FADING,
+                0);
+        usualSpeed = usualSpeed(filter);
+    }
+
+    private float[] onGrid(float[] tokens, PlaneFilter filter) {
+        return tokens.length == 0
+                ? tokens
+                : filter.resize(tokens, shot.columns(), shot.rows(), 1, grid.width(), grid.height());
+    }
+
+    private float usualSpeed(PlaneFilter filter) {
+        double sum = 0;
+        double weights = Double.MIN_NORMAL;
+        for (Evidence frame : shot.scores().evidence()) {
+            float[] moving = onGrid(frame.moving(), filter);
+            float[] speeds = speeds(frame);
+            for (int i = 0; i < speeds.length; i++) {
+                sum += moving[i] * moving[i] * speeds[i];
+                weights += moving[i] * moving[i];
+            }
+        }
+        return (float) (NOISE + sum / weights);
+    }
+
+    /** Of each cell, against the camera. */
+    private float[] speeds(Evidence frame) {
+        float[] speeds = new float[grid.width() * grid.height()];
+        frame.motion().map(FlowField::vectors).ifPresent(vectors -> {
+            for (int i = 0; i < speeds.length; i++) {
+                speeds[i] = (float) FlowField.length(vectors[2 * i], vectors[2 * i + 1]);
+            }
+        });
+        return speeds;
+    }
+
+    /** The planes of a frame, with numbers from -1 to 1. {@code tools/models/fusion.py} names them in this order. */
+    List<float[]> of(int frame, PlaneFilter filter) {
+        Evidence evidence = shot.scores().evidence().get(frame);
+        List<float[]> planes = new ArrayList<>();
+        planes.add(scaled(shot.objects()[frame], 2, -1));
+        planes.add(scaled(shot.ofGraph(frame, filter), 4 / 3f, -1));
+        planes.add(shot.behind()[frame]);
+        planes.add(filter.resize(evidence.moving(), shot.columns(), shot.rows(), 1, shot.width(), shot.height()));
+        planes.add(inPixels(shares(speeds(evidence), usualSpeed), filter));
+        planes.add(inPixels(along.followed(frame), filter));
+        planes.add(inPixels(foundBeside[frame], filter));
+        planes.add(objectness(frame, filter));
+        planes.add(colours.of(frame));
+        for (int away : BESIDE) {
+            planes.addAll(differences(frame, away, filter));
+        }
+        byte[] picture = shot.background().pictures().get(frame);
+        for (int channel = 0; channel < LEVELS.length; channel++) {
+            float[] plane = new float[picture.length / 3];
+            for (int i = 0; i < plane.length; i++) {
+                plane[i] = (picture[3 * i + channel] & 0xff) - 128;
+            }
+            planes.add(scaled(plane, 1 / LEVELS[channel], 0));
+        }
+        return planes;
+    }
+
+    /** How much each pixel of a frame looks like an object, from -1 to 1; 0 where the flow brings no objectness. */
+    float[] objectness(int frame, PlaneFilter filter) {
+        return inPixels(objectness[frame], filter);
+    }
+
+    /** The speed of each pixel against the camera, in cells a frame. */
+    float[] speed(int frame, PlaneFilter filter) {
+        return inPixels(speeds(shot.scores().evidence().get(frame)), filter);
+    }
+
+    private float[] inPixels(float[] cells, PlaneFilter filter) {
+        return filter.resize(cells, grid.width(), grid.height(), 1, shot.width(), shot.height());
+    }
+
+    /** The smaller and the larger difference from the images so far away: an object has both, the ground that it uncovers one. */
+    private List<float[]> differences(int frame, int away, PlaneFilter filter) {
+        List<float[]> sides = new ArrayList<>();
+        for (int other : new int[] {frame - away, frame + away}) {
+            shot.background()
+                    .difference(frame, other, shot.scores().evidence(), grid, filter)
+                    .ifPresent(side -> sides.add(shares(side, DIFFERENCE)));
+        }
+        float[] smaller = new float[shot.width() * shot.height()];
+        float[] larger = new float[smaller.length];
+        if (!sides.isEmpty()) {
+            float[] one = sides.get(0);
+            float[] other = sides.get(sides.size() - 1);
+            for (int i = 0; i < smaller.length; i++) {
+                smaller[i] = Math.min(one[i], other[i]);
+                larger[i] = Math.max(one[i], other[i]);
+            }
+        }
+        return List.of(smaller, larger);
+    }
+
+    private static float[] scaled(float[] values, float factor, float shift) {
+        float[] scaled = new float[values.length];
+        for (int i = 0; i < scaled.length; i++) {
+            scaled[i] = Math.max(-1, Math.min(1, factor * values[i] + shift));
+        }
+        return scaled;
+    }
+
+    /** Brings values from 0 on below 1, in their place; {@code half} becomes 0.5. */
+    private static float[] shares(float[] values, float half) {
+        for (int i = 0; i < values.length; i++) {
+            values[i] /= values[i] + half;
+        }
+        return values;
+    }
+}

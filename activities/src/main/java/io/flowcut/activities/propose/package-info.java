@@ -1,0 +1,4 @@
+/**
+ * The ways to find objects. Each proposer is a folder below this one.
+ */
+package io.flowcut.activities.propose;

@@ -1,0 +1,98 @@
+package io.flowcut.activities.propose.prompts;
+
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackClass;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.objects.TrackSheet;
+import io.flowcut.activities.output.Coverage;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Puts the masks that a person gave into the tracks of a video, pixel for pixel. On their way through the steps they may have been resized,
+ * hidden by others, or replaced by those of a frame that looks the same. A track with such a mask has the score 1, like one that a person checked.
+ */
+public final class GivenMasks {
+    private final VideoPrompts prompts;
+    private final VideoInfo video;
+    private final Optional<Rle> leftOut;
+    private final Set<Integer> checked = new HashSet<>();
+    private int lastId;
+
+    /** @param video the whole video */
+    public GivenMasks(VideoPrompts prompts, VideoInfo video, ArtifactStore store) {
+        this.prompts = prompts;
+        this.video = video;
+        leftOut = Optional.ofNullable(Coverage.of(video, store).ignored());
+    }
+
+    /** Whether a track of a video has a mask that a person gave, and so counts as checked. */
+    public static boolean isGiven(VideoInfo video, Track track) {
+        return video.source().prompts().isPresent() && track.score() == 1;
+    }
+
+    /** Called once. */
+    public List<Track> process(List<Track> tracks, MaskSpill spill, Runnable alive) {
+        lastId = IntStream.concat(tracks.stream().mapToInt(Track::id), IntStream.of(prompts.lastId()))
+                .max()
+                .orElse(0);
+        MasksByFrame<Track> masks = new MasksByFrame<>(tracks, Track::masks);
+        TrackSheet sheet = new TrackSheet(spill);
+        video.labelled().frames().forEach(frame -> {
+            write(frame, new ArrayList<>(masks.at(frame)), sheet);
+            alive.run();
+        });
+        return sheet.tracks().stream()
+                .map(track ->
+                        checked.contains(track.id()) ? track.scored(1) : track.scored(Math.min(track.score(), 0.99)))
+                .toList();
+    }
+
+    private void write(int frame, List<MasksByFrame.Seen<Track>> others, TrackSheet sheet) {
+        List<Rle> exact = new ArrayList<>();
+        for (VideoPrompts.Given given : prompts.at(frame)) {
+            Rle mask = leftOut.map(given.pixels()::without).orElse(given.pixels());
+            if (given.isMask() && mask.area() > 0) {
+                Optional<MasksByFrame.Seen<Track>> own = others.stream()
+                        .filter(seen -> given.id() > 0
+                                ? seen.track().id() == given.id()
+                                : Rle.intersection(seen.mask().mask(), mask) > 0)
+                        .max(Comparator.comparingDouble(
+                                seen -> seen.mask().mask().iou(mask)));
+                own.ifPresent(others::remove);
+                int id = given.id() > 0
+                        ? given.id()
+                        : own.map(seen -> seen.track().id()).orElseGet(() -> ++lastId);
+                sheet.add(
+                        id,
+                        given.category() == null ? null : new TrackClass(given.category(), null),
+                        new TrackMask(frame, mask, 1));
+                checked.add(id);
+                exact.add(mask);
+            }
+        }
+        Optional<Rle> taken = exact.isEmpty() ? Optional.empty() : Optional.of(Rle.merge(exact, false));
+        for (MasksByFrame.Seen<Track> seen : others) {
+            Rle mask = seen.mask().mask();
+            TrackClass named = seen.track().named();
+            // The class of a prompt is no guess of a model, so it has no score.
+            sheet.add(
+                    seen.track().id(),
+                    named == null ? null : new TrackClass(named.name(), null),
+                    new TrackMask(
+                            frame,
+                            taken.map(mask::without).orElse(mask),
+                            seen.mask().score()));
+        }
+    }
+}

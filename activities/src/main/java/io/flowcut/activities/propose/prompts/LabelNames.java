@@ -1,0 +1,164 @@
+package io.flowcut.activities.propose.prompts;
+
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.SpelledPath;
+import io.flowcut.activities.formats.labels.Label;
+import io.flowcut.workflows.video.VideoSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the video that an image of some labels belongs to, by the names in its path. */
+final class LabelNames {
+    /** What Roboflow appends to the name of an image: its ending, and a hash. */
+    private static final Pattern ROBOFLOW = Pattern.compile("(?i)([_-](jpe?g|png|bmp|webp))?\\.rf\\.[0-9a-z]{8,}$");
+
+    private static final Pattern ENDINGS =
+            Pattern.compile("(?i)(\\.(jpe?g|png|bmp|webp|tiff?|txt|csv|tsv|xml|json|zip))+$");
+    private static final String VIDEO = "[._](mp4|m4v|mov|avi|mkv|webm|mts|m2ts|mpe?g|wmv)";
+    private static final Pattern VIDEO_ENDING = Pattern.compile("(?i)" + VIDEO + "$");
+    private static final Pattern ROBOFLOW_SAMPLE = Pattern.compile("(?i)" + VIDEO + "-\\d+[_-][a-z]+\\.rf\\.[^/]*$");
+
+    /** What Label Studio puts before the name of an uploaded file: eight hexadecimal digits, which are no date. */
+    private static final Pattern UPLOAD =
+            Pattern.compile("(?<=^|/)(?!(19|20)\\d\\d[01]\\d[0-3]\\d)[0-9a-f]{8}(-|__)(?=[^/]+$)");
+
+    private static final Pattern FRAME = Pattern.compile("(?i)((^|[-_. ]+)(frame|image|img|f))?[-_. ]*\\d+$");
+
+    /** Stands for a name that several videos have. */
+    private static final List<Integer> SEVERAL = List.of();
+
+    private final FileSystem files;
+    private final List<VideoSource> videos;
+    private final StepProgress progress;
+
+    /** Places in the list of videos. One file is there several times if several of its ranges are labelled. */
+    private final Map<String, List<Integer>> byName = new HashMap<>();
+
+    private @Nullable Map<String, List<Integer>> byFrame;
+
+    LabelNames(FileSystem files, List<VideoSource> videos, StepProgress progress) {
+        this.progress = progress.tally("folders of frames listed");
+        this.files = files;
+        this.videos = videos;
+        for (int i = 0; i < videos.size(); i++) {
+            Location place = Location.of(videos.get(i).uri());
+            String name = key(place.name());
+
+            for (String key : new HashSet<>(List.of(
+                    key(videos.get(i).videoId()), name, key(place.parent().name()) + "/" + name))) {
+                put(byName, key, i);
+            }
+        }
+    }
+
+    private void put(Map<String, List<Integer>> index, String key, int video) {
+        index.merge(
+                key,
+                List.of(video),
+                (before, added) -> !before.isEmpty()
+                                && videos.get(before.get(0))
+                                        .uri()
+                                        .equals(videos.get(video).uri())
+                        ? Stream.concat(before.stream(), added.stream())
+                                .distinct()
+                                .toList()
+                        : SEVERAL);
+    }
+
+    /** A file name without what tools append to it. */
+    static String plain(String name) {
+        String stem = ENDINGS.matcher(SpelledPath.composed(name.substring(name.lastIndexOf('/') + 1)))
+                .replaceFirst("");
+        return ROBOFLOW.matcher(stem).replaceFirst("");
+    }
+
+    /** Whether Roboflow has taken this image from a video. */
+    static boolean isRoboflowSample(String name) {
+        return ROBOFLOW_SAMPLE.matcher(name).find();
+    }
+
+    private static Label.Image asUploaded(Label.Image image) {
+        return new Label.Image(
+                UPLOAD.matcher(image.name()).replaceFirst(""), image.frame(), image.width(), image.height());
+    }
+
+    static boolean isSeparator(char character) {
+        return "-_. ".indexOf(character) >= 0;
+    }
+
+    /** Tools replace the characters of a name that they do not like. */
+    private static String key(String name) {
+        return VIDEO_ENDING
+                .matcher(plain(name))
+                .replaceFirst("")
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^\\p{L}\\p{N}]+", "-");
+    }
+
+    /** What all images of one video have in common. It names labels that fit no video. */
+    static String group(Label.Image image) {
+        if (image.frame() >= 0) {
+            return image.name();
+        }
+        String prefix = FRAME.matcher(plain(asUploaded(image).name())).replaceFirst("");
+        return prefix.isEmpty()
+                ? image.name().replaceFirst("/?(train|val|valid|test)?(/labels|/images)?/?[^/]*$", "")
+                : prefix;
+    }
+
+    /** The places of its video; none if no video fits, or several. */
+    List<Integer> of(Label.Image image) {
+        List<Integer> found = named(image);
+        return found.isEmpty() ? named(asUploaded(image)) : found;
+    }
+
+    private List<Integer> named(Label.Image image) {
+        List<String> names = new ArrayList<>(List.of(image.name().split("/", -1)));
+        String last = plain(image.name());
+        if (image.frame() < 0) {
+            names.set(names.size() - 1, FRAME.matcher(last).replaceFirst(""));
+        }
+        for (int i = names.size() - 1; i >= 0; i--) {
+            String name = key(names.get(i));
+            List<Integer> found = byName.getOrDefault(
+                    i > 0 ? key(names.get(i - 1)) + "/" + name : "", byName.getOrDefault(name, SEVERAL));
+            if (!found.isEmpty()) {
+                return found;
+            }
+        }
+        return image.frame() < 0 ? frames().getOrDefault(last, SEVERAL) : SEVERAL;
+    }
+
+    /** The folders are listed only if some image is not named after its video. */
+    private Map<String, List<Integer>> frames() {
+        if (byFrame == null) {
+            Map<String, List<Integer>> found = new HashMap<>();
+            for (int i = 0; i < videos.size(); i++) {
+                int video = i;
+                progress.finished(0);
+                Location folder = Location.of(videos.get(i).uri());
+                if (files.stat(folder).filter(FileSystem.Entry::folder).isPresent()) {
+                    files.list(folder, frame -> {
+                        String name = plain(frame.location().name());
+                        // A bare number tells nothing of its video.
+                        if (!FRAME.matcher(name).matches()) {
+                            put(found, name, video);
+                        }
+                        put(found, videos.get(video).videoId() + "_" + name, video);
+                    });
+                }
+            }
+            byFrame = found;
+        }
+        return byFrame;
+    }
+}

@@ -1,0 +1,94 @@
+package io.flowcut.activities.propose.prompts;
+
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.SpillFile;
+import io.flowcut.activities.formats.labels.Label;
+import io.flowcut.activities.formats.labels.LabelFile;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/** The labels of one video while the files are read. They lie in a temporary file. */
+final class VideoLabels {
+    private final SpillFile spill;
+    private final LongStream.Builder offsets = LongStream.builder();
+    private final Set<String> classes = new TreeSet<>();
+
+    /** The full name of each image, by the name of its frame. */
+    private final Map<String, String> names = new HashMap<>();
+
+    private final NavigableMap<Integer, Source> images = new TreeMap<>();
+    private long objects;
+    private int lowestNumber = Integer.MAX_VALUE;
+    private boolean unnumbered;
+
+    /** Two files that label one frame; empty while there are none. */
+    private String twice = "";
+
+    /** An image, and the file that labels it. */
+    record Source(LabelFile file, Label.Image image) {}
+
+    VideoLabels(SpillFile spill) {
+        this.spill = spill;
+    }
+
+    void add(LabelFile file, Label label) {
+        Label.Image image = label.image();
+        String name = image.frame() < 0 ? LabelNames.plain(image.name()) : "";
+        Label.Image stored = new Label.Image(name, image.frame(), image.width(), image.height());
+        int number = FrameNumbers.number(stored);
+        String other = names.putIfAbsent(name, image.name());
+        if (other != null && !other.equals(image.name())) {
+            twice = other + " and " + image.name();
+        }
+        unnumbered |= number < 0;
+        lowestNumber = number < 0 ? lowestNumber : Math.min(lowestNumber, number);
+        if (label.shape().showsObject()) {
+            objects++;
+            Optional.ofNullable(label.category()).ifPresent(classes::add);
+            if (image.frame() < 0 && number >= 0) {
+                images.putIfAbsent(number, new Source(file, image));
+            }
+        }
+        offsets.add(spill.append(Json.bytes(new Label(stored, label.identity(), label.category(), label.shape()))));
+    }
+
+    /** In the order in which they were added, with images that are named without folders and endings. To be called once. */
+    void forEach(Consumer<Label> labels) {
+        offsets.build().forEachOrdered(offset -> labels.accept(VideoPrompts.decode(spill.read(offset))));
+    }
+
+    long objects() {
+        return objects;
+    }
+
+    /** Those of its objects. */
+    Set<String> classes() {
+        return classes;
+    }
+
+    /** The images with objects whose names end with a number, by that number. */
+    NavigableMap<Integer, Source> images() {
+        return images;
+    }
+
+    int lowestNumber() {
+        return lowestNumber;
+    }
+
+    /** Whether the name of some image does not end with a number. */
+    boolean unnumbered() {
+        return unnumbered;
+    }
+
+    /** Two files that label one frame, if there are any. */
+    Optional<String> twice() {
+        return Optional.of(twice).filter(files -> !files.isEmpty());
+    }
+}

@@ -1,0 +1,264 @@
+package io.flowcut.activities.propose.prompts;
+
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.SpillFile;
+import io.flowcut.activities.formats.labels.Label;
+import io.flowcut.activities.formats.labels.Shape;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.workflows.config.PromptsConfig;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.VideoInfo;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The labels of a video in its own frames and pixels. They lie in a temporary file, so that they may be larger than memory. */
+public final class VideoPrompts implements AutoCloseable {
+    /** A resized copy has the shape of its video but for the rounding of its sides. */
+    private static final double SAME_SHAPE = 0.04;
+
+    /** Share of the objects that may lie wholly outside the frame before the labels are taken for those of a larger copy. */
+    private static final double MOST_OUTSIDE = 0.1;
+
+    private final String file;
+    private final VideoInfo video;
+    private final StoredPrompts prompts;
+    private final SpillFile spill;
+    private final NavigableMap<Integer, List<Long>> frames = new TreeMap<>();
+
+    /** The ids of the tracks by the identities of the labels. */
+    private final Map<Long, Integer> ids = new HashMap<>();
+
+    private boolean complete;
+
+    /**
+     * An object in a frame.
+     *
+     * @param id that of its track; 0 where the labels have no identities
+     * @param pixels its mask, or its box filled
+     * @param points x and y in pixels, where only points are given
+     */
+    record Given(int id, @Nullable String category, Shape.Kind kind, Rle pixels, List<double[]> points) {
+        boolean isMask() {
+            return kind == Shape.Kind.MASK || kind == Shape.Kind.POLYGONS;
+        }
+    }
+
+    /**
+     * @param video the whole video, which has prompts
+     * @throws FlowCutException of type BadInput when they do not fit it, with the option that decides where there is one
+     */
+    public VideoPrompts(VideoInfo video, ArtifactStore store, StepProgress progress) {
+        this.video = video;
+        PromptsConfig.Labels labels = video.source().prompts().orElseThrow();
+        file = "prompts " + labels.file();
+        prompts = StoredPrompts.read(store, labels);
+        spill = new SpillFile(store.spills());
+        FrameNumbers numbers = new FrameNumbers(file, prompts, video.frames(), VideoIndex.fileNames(video, store));
+        StepProgress read = progress.tally("labels read");
+        forEach(store, read, label -> numbers.note(label.image()));
+        try {
+            place(store, read, numbers);
+        } catch (RuntimeException e) {
+            spill.close();
+            throw e;
+        }
+    }
+
+    private void forEach(ArtifactStore store, StepProgress read, Consumer<Label> consumer) {
+        try (JsonLines.Reader<Label> reader = JsonLines.open(store, prompts.labels(), Label.class)) {
+            reader.forEachRemaining(label -> {
+                consumer.accept(label);
+                read.finished(0);
+            });
+        }
+    }
+
+    private void place(ArtifactStore store, StepProgress read, FrameNumbers numbers) {
+        Set<Integer> listed = new HashSet<>();
+        Map<Long, Integer> firstSeen = new TreeMap<>();
+        IntSummaryStatistics outside = new IntSummaryStatistics();
+        forEach(store, read, label -> {
+            int frame = numbers.of(label.image());
+            listed.add(frame);
+            if (label.shape().kind() == Shape.Kind.NONE) {
+                return;
+            }
+            List<Long> offsets = frames.computeIfAbsent(frame, none -> new ArrayList<>());
+            if (label.shape().kind() != Shape.Kind.IGNORED) {
+                Shape shape = inPixels(label);
+                offsets.add(
+                        spill.append(Json.bytes(new Label(label.image(), label.identity(), label.category(), shape))));
+                if (shape.showsObject()) {
+                    outside.accept(
+                            !shape.points().isEmpty()
+                                            && (shape.bounds()[0] >= video.width()
+                                                    || shape.bounds()[1] >= video.height())
+                                    ? 1
+                                    : 0);
+                }
+                if (label.identity() != null) {
+                    complete |= firstSeen.computeIfAbsent(label.identity(), none -> frame) != frame;
+                }
+            }
+        });
+        if (outside.getCount() == 0) {
+            throw FlowCutException.badInput(
+                    file,
+                    "no labels for this video; with --add-missing, FlowCut finds the objects of such videos itself");
+        }
+        if (outside.getAverage() > MOST_OUTSIDE) {
+            throw FlowCutException.badInput(
+                    file,
+                    outside.getSum() + " of " + outside.getCount() + " objects lie outside the frame of "
+                            + video.width() + "x" + video.height()
+                            + "; if they were drawn on a larger copy, give its size with --prompts-size WIDTHxHEIGHT");
+        }
+        complete = (complete || firstSeen.isEmpty()) && !prompts.marksOutside();
+        number(firstSeen.keySet());
+        addEmptyFrames(listed);
+    }
+
+    /** Tracks count from 1, so an identity of 0, or a huge one, gets the lowest number that is free. */
+    private void number(Set<Long> identities) {
+        long free = 0;
+        for (long identity : identities) {
+            boolean usable = identity >= 1 && identity < Integer.MAX_VALUE / 2;
+            while (!usable && identities.contains(++free)) {
+                // That number is taken.
+            }
+            ids.put(identity, (int) (usable ? identity : free));
+        }
+    }
+
+    /** Exports list the images that nobody labelled just as those without objects. So an empty one counts only where most have labels. */
+    private void addEmptyFrames(Set<Integer> listed) {
+        if (complete && frames.size() > 1) {
+            long inARow = frames.keySet().stream()
+                    .filter(frame -> frames.containsKey(frame + 1))
+                    .count();
+            Stream<Integer> between = 2 * inARow >= frames.size()
+                    ? IntStream.range(frames.firstKey(), frames.lastKey()).boxed()
+                    : Stream.empty();
+            Stream.concat(listed.size() <= 2 * frames.size() ? listed.stream() : Stream.empty(), between)
+                    .toList()
+                    .forEach(frame -> frames.putIfAbsent(frame, List.of()));
+        }
+    }
+
+    private Shape inPixels(Label label) {
+        Label.Image image = label.image();
+        int width = image.width();
+        int height = image.height();
+        if (!prompts.size().isEmpty() && !image.normalised()) {
+            width = Integer.parseInt(prompts.size().replaceFirst("x.*", ""));
+            height = Integer.parseInt(prompts.size().replaceFirst(".*x", ""));
+        } else if (width == 0 || height == 0) {
+            return label.shape();
+        } else if (!image.normalised()
+                && Math.abs((double) height * video.width() / width / video.height() - 1) > SAME_SHAPE) {
+            throw FlowCutException.badInput(
+                    file,
+                    "drawn on images of " + width + "x" + height + ", which have another shape than the video's "
+                            + video.width() + "x" + video.height()
+                            + "; if they are stretched, and neither cropped nor padded, say so with --prompts-size "
+                            + width + "x" + height);
+        }
+        return label.shape().scaled((double) video.width() / width, (double) video.height() / height);
+    }
+
+    static Label decode(byte[] json) {
+        try {
+            return Json.COMPACT.readValue(json, Label.class);
+        } catch (IOException e) {
+            throw new IllegalStateException("a label that this process wrote cannot be read", e);
+        }
+    }
+
+    /** The frames that have labels, which may say that there is no object. */
+    NavigableSet<Integer> frames() {
+        return frames.navigableKeySet();
+    }
+
+    /** @throws FlowCutException of type BadInput when the range that is labelled has no prompt */
+    public void requireSomeIn(LabelledFrames range) {
+        if (frames.subMap(range.first(), range.end()).values().stream().allMatch(List::isEmpty)) {
+            throw FlowCutException.badInput(
+                    file,
+                    "the labels are for frames " + frames.firstKey() + " to " + frames.lastKey()
+                            + ", and none lies in the range from " + range.first() + " to " + (range.end() - 1));
+        }
+    }
+
+    /** The highest id that the labels give. */
+    int lastId() {
+        return ids.values().stream().reduce(0, Math::max);
+    }
+
+    /** Whether an object is gone where a frame with labels lacks it. It is not where each object is given only once. */
+    boolean isComplete() {
+        return complete;
+    }
+
+    /** The objects of a frame, in an order that does not depend on that of the file. Labels of one identity are parts of one object. */
+    List<Given> at(int frame) {
+        List<Given> all = new ArrayList<>();
+        Map<Integer, Given> identified = new TreeMap<>();
+        for (long offset : frames.getOrDefault(frame, List.of())) {
+            Label label = decode(spill.read(offset));
+            Shape shape = label.shape();
+            Given one = new Given(
+                    label.identity() == null ? 0 : Objects.requireNonNull(ids.get(label.identity())),
+                    label.category(),
+                    shape.kind(),
+                    shape.showsObject()
+                            ? shape.pixels(video.width(), video.height())
+                            : Rle.full(video.width(), video.height()).inverted(),
+                    shape.kind() == Shape.Kind.POINTS ? shape.points() : List.of());
+            if (one.id() > 0) {
+                identified.merge(one.id(), one, VideoPrompts::joined);
+            } else {
+                all.add(one);
+            }
+        }
+        all.sort(Comparator.comparing(one -> one.pixels().compressed()));
+        all.addAll(identified.values());
+        return all;
+    }
+
+    private static Given joined(Given one, Given other) {
+        if (one.kind() != other.kind() && !(one.isMask() && other.isMask())) {
+            return one.kind().compareTo(other.kind()) > 0 ? one : other;
+        }
+        return new Given(
+                one.id(),
+                one.category(),
+                one.kind(),
+                Rle.merge(List.of(one.pixels(), other.pixels()), false),
+                Stream.concat(one.points().stream(), other.points().stream()).toList());
+    }
+
+    @Override
+    public void close() {
+        spill.close();
+    }
+}

@@ -1,0 +1,107 @@
+package io.flowcut.activities.propose.prompts;
+
+import io.flowcut.activities.objects.ColourHistogram;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Identity;
+import io.flowcut.activities.segment.DetectionMasksStep;
+import io.flowcut.activities.segment.sam.Click;
+import io.flowcut.activities.video.View;
+import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The labels of a video in the frames and pixels of its view. */
+final class ViewPrompts {
+    /** Of a box in a frame that --fps leaves out, and of one that is carried. */
+    static final double ROUGH_BOX = 0.75;
+
+    private final VideoPrompts prompts;
+    private final View view;
+    private final VideoInfo worked;
+
+    /** For each frame of the view that has labels, the frame of the whole video that they are of. */
+    private final NavigableMap<Integer, Integer> frames = new TreeMap<>();
+
+    /**
+     * An object in a frame, at the size that is worked on.
+     *
+     * @param object has an identity: the given one, or else one of this frame alone
+     * @param points empty unless they are all that is known
+     */
+    record Prompt(int frame, FrameObject object, List<Click> points) {
+        Identity identity() {
+            return Objects.requireNonNull(object.identity());
+        }
+
+        boolean isVisible() {
+            return object.mask().area() > 0;
+        }
+    }
+
+    /** @param worked the view at the size that is worked on */
+    ViewPrompts(VideoPrompts prompts, View view, VideoInfo worked) {
+        this.prompts = prompts;
+        this.view = view;
+        this.worked = worked;
+        LabelledFrames labelled = view.labelled();
+        for (int frame : prompts.frames().subSet(labelled.first(), labelled.end())) {
+            int before = view.at(frame);
+            boolean later = !labelled.contains(frame)
+                    && before + 1 < view.frames()
+                    && view.start(before + 1) - frame < frame - view.place(before);
+            int own = later ? before + 1 : before;
+            frames.merge(
+                    own,
+                    frame,
+                    (one, other) -> Math.abs(other - view.place(own)) < Math.abs(one - view.place(own)) ? other : one);
+        }
+    }
+
+    NavigableSet<Integer> frames() {
+        return frames.navigableKeySet();
+    }
+
+    boolean isComplete() {
+        return prompts.isComplete();
+    }
+
+    /** An object that is not visible, or lies outside the region, has an empty mask. */
+    List<Prompt> at(int frame) {
+        Integer whole = frames.get(frame);
+        List<Prompt> all = new ArrayList<>();
+        for (VideoPrompts.Given given : whole == null ? List.<VideoPrompts.Given>of() : prompts.at(whole)) {
+            // A label of a frame that --fps leaves out only tells roughly where the object is in this one.
+            boolean own = view.labelled().contains(Objects.requireNonNull(whole));
+            boolean exact = own && given.isMask();
+            Box region = view.region();
+            List<Click> points = new ArrayList<>();
+            for (double[] some : given.points()) {
+                for (int i = 0; i < some.length; i += 2) {
+                    float x = (float) (some[i] - region.left()) / region.width();
+                    float y = (float) (some[i + 1] - region.top()) / region.height();
+                    if (x >= 0 && x <= 1 && y >= 0 && y <= 1) {
+                        points.add(new Click(x, y, true));
+                    }
+                }
+            }
+            all.add(new Prompt(
+                    frame,
+                    new FrameObject(
+                            view.inView(given.pixels()).resized(worked.width(), worked.height()),
+                            !exact,
+                            exact ? 1 : own ? DetectionMasksStep.GIVEN_BOX : ROUGH_BOX,
+                            ColourHistogram.NONE,
+                            given.id() > 0 ? Identity.given(given.id()) : new Identity(frame, all.size(), true),
+                            given.category(),
+                            null),
+                    points));
+        }
+        return all;
+    }
+}

@@ -1,0 +1,80 @@
+package io.flowcut.activities.segment;
+
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.segment.crf.ColourMeter;
+import io.flowcut.workflows.video.Box;
+import java.util.Arrays;
+
+/**
+ * An embedding of an object by its colours, from top to bottom, which tells a red shirt above blue trousers from the reverse. It holds the
+ * roots of a histogram for each stripe of the mask, so that the similarity of two is their mean Bhattacharyya coefficient.
+ */
+public final class Appearance {
+    private static final int STRIPES = 3;
+    private static final int LIGHTNESS_BINS = 8;
+    private static final int CHROMA_BINS = 7;
+    private static final int BINS = LIGHTNESS_BINS * CHROMA_BINS * CHROMA_BINS;
+
+    /** Where OpenCV's bytes of a and b are grey, and how far from there the outermost bins lie. */
+    private static final double GREY = 128;
+
+    private static final double VIVID = 48;
+
+    /** Pixels that are looked at, at most. */
+    private static final double SAMPLES = 4096;
+
+    /** Values are rounded to so many steps, for they are stored as text. */
+    private static final float STEPS = 128;
+
+    private Appearance() {}
+
+    public static Embedding of(RgbImage image, BoxedMask mask) {
+        Box box = mask.box();
+        byte[] lab = ColourMeter.lab(image, box);
+        int step = (int) Math.ceil(Math.sqrt(mask.inside().area() / SAMPLES));
+        double[][] stripes = new double[STRIPES][BINS];
+        for (int y = 0; y < box.height(); y += step) {
+            for (int x = 0; x < box.width(); x += step) {
+                int pixel = y * box.width() + x;
+                if (mask.inside().pixels()[pixel] != 0) {
+                    count(
+                            stripes[y * STRIPES / box.height()],
+                            (lab[3 * pixel] & 0xff) / 255.0 * (LIGHTNESS_BINS - 1),
+                            chroma(lab[3 * pixel + 1]),
+                            chroma(lab[3 * pixel + 2]));
+                }
+            }
+        }
+        float[] roots = new float[STRIPES * BINS];
+        for (int stripe = 0; stripe < STRIPES; stripe++) {
+            double sum = Math.max(1, Arrays.stream(stripes[stripe]).sum());
+            for (int bin = 0; bin < BINS; bin++) {
+                roots[stripe * BINS + bin] = Math.round(STEPS * Math.sqrt(stripes[stripe][bin] / sum));
+            }
+        }
+        return Embedding.of(roots);
+    }
+
+    /** Most things are nearly grey, so the bins are narrow there. */
+    private static double chroma(byte value) {
+        double away = Math.max(-1, Math.min(1, ((value & 0xff) - GREY) / VIVID));
+        return (CHROMA_BINS - 1) * (1 + Math.signum(away) * Math.pow(Math.abs(away), 0.7)) / 2;
+    }
+
+    /** Shares a pixel among the eight nearest bins, so that a small change of light moves little. */
+    private static void count(double[] bins, double lightness, double a, double b) {
+        int firstLightness = Math.min((int) lightness, LIGHTNESS_BINS - 2);
+        int firstA = Math.min((int) a, CHROMA_BINS - 2);
+        int firstB = Math.min((int) b, CHROMA_BINS - 2);
+        for (int i = firstLightness; i <= firstLightness + 1; i++) {
+            for (int j = firstA; j <= firstA + 1; j++) {
+                for (int k = firstB; k <= firstB + 1; k++) {
+                    bins[(i * CHROMA_BINS + j) * CHROMA_BINS + k] +=
+                            (1 - Math.abs(lightness - i)) * (1 - Math.abs(a - j)) * (1 - Math.abs(b - k));
+                }
+            }
+        }
+    }
+}

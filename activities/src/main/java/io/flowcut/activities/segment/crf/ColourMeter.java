@@ -1,0 +1,41 @@
+package io.flowcut.activities.segment.crf;
+
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.ColourHistogram;
+import io.flowcut.workflows.video.Box;
+import org.bytedeco.javacpp.BytePointer;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
+
+/** Measures the colours of masks in CIE Lab, as OpenCV puts it into bytes. */
+public final class ColourMeter {
+    private ColourMeter() {}
+
+    /** Three bytes for each pixel of a box. */
+    public static byte[] lab(RgbImage picture, Box box) {
+        byte[] colours = box.cut(picture.pixels(), picture.width(), 3);
+        try (BytePointer pixels = new BytePointer(colours);
+                Mat source = new Mat(box.height(), box.width(), opencv_core.CV_8UC3, pixels);
+                Mat target = new Mat()) {
+            opencv_imgproc.cvtColor(source, target, opencv_imgproc.COLOR_RGB2Lab);
+            target.data().get(colours);
+        }
+        return colours;
+    }
+
+    /** The colours of a mask of the image's size, which is not empty. */
+    public static ColourHistogram process(RgbImage picture, BinaryMask mask) {
+        Box box = mask.box().orElseThrow();
+        byte[] lab = lab(picture, box);
+        byte[] pixels = mask.cut(box).pixels();
+        int[] counts = new int[ColourHistogram.BINS];
+        for (int i = 0; i < pixels.length; i++) {
+            if (pixels[i] != 0) {
+                counts[ColourHistogram.bin(lab[3 * i] & 0xff, lab[3 * i + 1] & 0xff, lab[3 * i + 2] & 0xff)]++;
+            }
+        }
+        return ColourHistogram.ofCounts(counts);
+    }
+}

@@ -1,0 +1,162 @@
+package io.flowcut.activities.segment.crf;
+
+/**
+ * The inner loops of a lattice filter for a fixed number of channels.
+ *
+ * <p>Channels of a slot or point lie side by side, so one look-up of a vertex serves all masks of the frame. The number of
+ * channels is fixed per implementation because a loop over a few channels costs the JIT more than the arithmetic, and
+ * vertices are taken three at a time, so that the sums of one vertex do not wait for those of another.
+ *
+ * <p>Slots and weights of the first point begin at {@code start}, those of the next one {@code step} further.
+ */
+interface LatticeKernel {
+    int MOST_CHANNELS = 2;
+
+    /** Kernel for 1 to {@link #MOST_CHANNELS} channels. */
+    static LatticeKernel of(int channels) {
+        return switch (channels) {
+            case 1 -> new One();
+            case 2 -> new Two();
+            default -> throw new IllegalArgumentException("no kernel for " + channels + " channels");
+        };
+    }
+
+    /** Values of a slot or point. */
+    int channels();
+
+    /** Adds to each of {@code count} points what three of its vertices hold. */
+    void slice(int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points);
+
+    /** Adds the values of each of {@code count} points to three of its vertices. */
+    void splat(int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values);
+
+    /**
+     * Filters chains of vertices in place by [1/2, 1, 1/2].
+     *
+     * @param chains slots of neighbours, with a 0 before, between and after the chains. Slot 0 holds 0; what is made of it
+     *     goes to slot 1, which nobody reads, so that the loop has no branch
+     * @param end index of the last 0
+     */
+    void blur(int[] chains, int end, float[] values);
+
+    final class One implements LatticeKernel {
+        @Override
+        public int channels() {
+            return 1;
+        }
+
+        @Override
+        public void slice(
+                int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points) {
+            int i = start;
+            for (int p = 0; p < count; p++) {
+                int a = slots[i];
+                int b = slots[i + 1];
+                int c = slots[i + 2];
+                float wa = weights[i];
+                float wb = weights[i + 1];
+                float wc = weights[i + 2];
+                points[p] += wa * values[a] + wb * values[b] + wc * values[c];
+                i += step;
+            }
+        }
+
+        @Override
+        public void splat(
+                int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values) {
+            int i = start;
+            for (int p = 0; p < count; p++) {
+                float v0 = points[p];
+                add(values, slots[i], weights[i], v0);
+                add(values, slots[i + 1], weights[i + 1], v0);
+                add(values, slots[i + 2], weights[i + 2], v0);
+                i += step;
+            }
+        }
+
+        private static void add(float[] values, int at, float weight, float v0) {
+            values[at] += weight * v0;
+        }
+
+        @Override
+        public void blur(int[] chains, int end, float[] values) {
+            int at = 0;
+            float before0 = 0;
+            float here0 = 0;
+            for (int i = 1; i <= end; i++) {
+                int next = chains[i];
+                float after0 = values[next];
+                int to = Math.max(at, 1);
+                values[to] = here0 + 0.5f * (before0 + after0);
+                before0 = here0;
+                here0 = after0;
+                at = next;
+            }
+        }
+    }
+
+    final class Two implements LatticeKernel {
+        @Override
+        public int channels() {
+            return 2;
+        }
+
+        @Override
+        public void slice(
+                int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points) {
+            int i = start;
+            for (int p = 0; p < count * 2; p += 2) {
+                int a = slots[i] * 2;
+                int b = slots[i + 1] * 2;
+                int c = slots[i + 2] * 2;
+                float wa = weights[i];
+                float wb = weights[i + 1];
+                float wc = weights[i + 2];
+                points[p] += wa * values[a] + wb * values[b] + wc * values[c];
+                points[p + 1] += wa * values[a + 1] + wb * values[b + 1] + wc * values[c + 1];
+                i += step;
+            }
+        }
+
+        @Override
+        public void splat(
+                int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values) {
+            int i = start;
+            for (int p = 0; p < count * 2; p += 2) {
+                float v0 = points[p];
+                float v1 = points[p + 1];
+                add(values, slots[i] * 2, weights[i], v0, v1);
+                add(values, slots[i + 1] * 2, weights[i + 1], v0, v1);
+                add(values, slots[i + 2] * 2, weights[i + 2], v0, v1);
+                i += step;
+            }
+        }
+
+        private static void add(float[] values, int at, float weight, float v0, float v1) {
+            values[at] += weight * v0;
+            values[at + 1] += weight * v1;
+        }
+
+        @Override
+        public void blur(int[] chains, int end, float[] values) {
+            int at = 0;
+            float before0 = 0;
+            float here0 = 0;
+            float before1 = 0;
+            float here1 = 0;
+            for (int i = 1; i <= end; i++) {
+                int next = chains[i] * 2;
+                float after0 = values[next];
+                float after1 = values[next + 1];
+                int to = Math.max(at, 2);
+                values[to] = here0 + 0.5f * (before0 + after0);
+                values[to + 1] = here1 + 0.5f * (before1 + after1);
+                before0 = here0;
+                here0 = after0;
+                before1 = here1;
+                here1 = after1;
+                at = next;
+            }
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.flowcut.activities.segment.crf;
+
+import java.util.Arrays;
+
+/**
+ * A permutohedral lattice over a set of points: the Gaussian filter in d dimensions of Adams, Baek and Davis, "Fast
+ * High-Dimensional Filtering Using the Permutohedral Lattice" (2010), as splat, blur and slice over flat arrays.
+ *
+ * <p>The d + 1 vertices of a point are stored side by side, filled up to a multiple of three with slot 0 and weight 0.
+ * Slot 0 stands for a vertex that no point touches: it is always 0.
+ *
+ * <p>Building again reuses the memory. Not thread-safe.
+ */
+final class PermutohedralLattice {
+    /** The number of places a point is a multiple of this. */
+    static final int GROUP = 3;
+
+    /** Slots 0 and 1 are no vertices; see {@link LatticeKernel#blur}. */
+    private static final int FIRST_SLOT = 2;
+
+    private final int axes;
+    private final int places;
+    private final SimplexLocator locator;
+    private final VertexTable vertices = new VertexTable(FIRST_SLOT);
+    private final long[] stepFromZero;
+    private final long[] stepFromOther;
+    private int[] slots = new int[0];
+    private float[] weights = new float[0];
+    /** By axis and vertex: the slot of the next vertex along the axis, and whether there is none before. */
+    private int[] next = new int[0];
+
+    private boolean[] first = new boolean[0];
+    private final int[][] chains;
+    private final int[] chainsEnd;
+
+    interface Features {
+        /**
+         * Reads a block of points.
+         *
+         * @param into one row a feature; takes the features of {@code from} first
+         */
+        void read(int from, int to, int[][] into);
+    }
+
+    /**
+     * @param upper largest value of each of the d features; the smallest is 0
+     * @param deviations standard deviation of the filter along each feature
+     * @throws io.flowcut.workflows.error.FlowCutException of type CONFIG when the deviations are too small
+     */
+    PermutohedralLattice(int[] upper, double[] deviations) {
+        axes = upper.length + 1;
+        places = (axes + GROUP - 1) / GROUP * GROUP;
+        locator = new SimplexLocator(upper, deviations);
+        stepFromZero = new long[axes];
+        stepFromOther = new long[axes];
+        for (int axis = 0; axis < axes; axis++) {
+            stepFromZero[axis] = locator.stepFromZero(axis);
+            stepFromOther[axis] = locator.stepFromOther(axis);
+        }
+        chains = new int[axes][0];
+        chainsEnd = new int[axes];
+    }
+
+    /** Slots in use, reserved ones included; values of c channels take {@code slotCount * c} floats. */
+    int slotCount() {
+        return vertices.end();
+    }
+
+    /** Slots and weights of a point, a multiple of {@value #GROUP}. */
+    int places() {
+        return places;
+    }
+
+    /** Slots of all points, {@link #places} a point. */
+    int[] slots() {
+        return slots;
+    }
+
+    /** Weights of all points, {@link #places} a point. */
+    float[] weights() {
+        return weights;
+    }
+
+    /**
+     * Builds the lattice.
+     *
+     * @param features of the points, each between 0 and its upper limit
+     * @param points number of points
+     */
+    void build(Features features, int points) {
+        if (slots.length < places * points) {
+            slots = new int[places * points];
+            weights = new float[places * points];
+        }
+        vertices.clear();
+        embed(features, points);
+        findNeighbours();
+        for (int axis = 0; axis < axes; axis++) {
+            chain(axis);
+        }
+    }
+
+    private void embed(Features features, int points) {
+        long[] keys = new long[axes * SimplexLocator.BLOCK];
+        int[][] block = new int[axes - 1][SimplexLocator.BLOCK];
+        for (int from = 0; from < points; from += SimplexLocator.BLOCK) {
+            int length = Math.min(SimplexLocator.BLOCK, points - from);
+            features.read(from, from + length, block);
+            locator.locate(block, length, keys, weights, places * from, places);
+            int at = places * from;
+            for (int point = 0; point < length; point++, at += places) {
+                for (int k = 0; k < axes; k++) {
+                    slots[at + k] = vertices.findOrAdd(keys[axes * point + k]);
+                }
+                for (int k = axes; k < places; k++) {
+                    slots[at + k] = 0;
+                    weights[at + k] = 0;
+                }
+            }
+        }
+    }
+
+    private void findNeighbours() {
+        int end = vertices.end();
+        if (first.length < axes * end) {
+            next = new int[axes * (end + end / 4)];
+            first = new boolean[next.length];
+        }
+        Arrays.fill(first, 0, axes * end, true);
+        for (int slot = FIRST_SLOT; slot < end; slot++) {
+            long key = vertices.key(slot);
+            long[] steps = key % axes == 0 ? stepFromZero : stepFromOther;
+            for (int axis = 0; axis < axes; axis++) {
+                int neighbour = vertices.find(key + steps[axis]);
+                next[axis * end + slot] = neighbour;
+                first[axis * end + neighbour] = false;
+            }
+        }
+    }
+
+    /**
+     * Lists the vertices of an axis as chains of neighbours, with 0 before, between and after the chains. Vertices without a
+     * neighbour, a quarter of them in five dimensions, are in no chain: there is nothing to add to them.
+     */
+    private void chain(int axis) {
+        int end = vertices.end();
+        int row = axis * end;
+        if (chains[axis].length < 3 * end / 2 + 2) {
+            chains[axis] = new int[2 * end + 2];
+        }
+        int[] list = chains[axis];
+        int length = 1;
+        list[0] = 0;
+        for (int slot = FIRST_SLOT; slot < end; slot++) {
+            int neighbour = next[row + slot];
+            if (neighbour == VertexTable.MISSING || !first[row + slot]) {
+                continue;
+            }
+            list[length++] = slot;
+            while (neighbour != VertexTable.MISSING) {
+                list[length++] = neighbour;
+                neighbour = next[row + neighbour];
+            }
+            list[length++] = 0;
+        }
+        chainsEnd[axis] = length - 1;
+    }
+
+    /** Blurs values that were splatted, by [1/2, 1, 1/2] along each axis in turn. */
+    void blur(float[] values, LatticeKernel kernel) {
+        for (int axis = 0; axis < axes; axis++) {
+            kernel.blur(chains[axis], chainsEnd[axis], values);
+        }
+    }
+}

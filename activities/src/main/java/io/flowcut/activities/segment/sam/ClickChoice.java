@@ -1,0 +1,270 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Proposal;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/** Chooses among SAM's answers to the clicks in one frame. Not thread-safe. */
+final class ClickChoice {
+    /** Points of a mask that is mended which join the clicks: each prompt has so many of them, the deepest first. */
+    private static final List<Integer> ANCHORS = List.of(1, 2, 4, 7);
+
+    /** Share of a mask that one negative click takes away at most; a larger answer is the whole of it. */
+    private static final double MOST_TAKEN = 0.85;
+
+    /** From this IoU on, two answers are no alternatives. */
+    private static final double ALIKE = 0.85;
+
+    private static final int ALTERNATIVES = 3;
+
+    private final Segmenter segmenter;
+    private final Crops crops;
+    private final Box whole;
+
+    /**
+     * @param mask at the size of the logits
+     * @param missed clicks that it contradicts
+     */
+    private record Answer(Proposal proposal, Rle mask, long missed) {}
+
+    /** A place in pixels of the image that SAM sees. */
+    private record Point(float x, float y, boolean on) {
+        Point inverted() {
+            return new Point(x, y, !on);
+        }
+    }
+
+    ClickChoice(Segmenter segmenter, Crops crops, int width, int height) {
+        this.segmenter = segmenter;
+        this.crops = crops;
+        whole = new Box(0, 0, width, height);
+    }
+
+    /** Lets SAM encode what the first click will need. */
+    void prepare(int frame, Optional<Rle> earlier) {
+        segmenter.propose(crop(frame, earlier.map(Rle::box), List.of(), List.of()), Prompt.point(0, 0));
+    }
+
+    /**
+     * The object that clicks mean.
+     *
+     * @param box two opposite corners of a box around it, or none
+     * @param earlier the mask that they mend, which is not empty
+     * @param choice 0 for the likeliest answer, then its alternatives in turn
+     */
+    Optional<SamMask> first(int frame, List<Click> clicks, List<Click> box, Optional<Rle> earlier, int choice) {
+        // A box says how large the object is, so it gets its closer look at once.
+        Crop crop = crop(
+                frame,
+                earlier.map(Rle::box).or(() -> box.stream().map(this::pixel).reduce(Box::with)),
+                clicks,
+                box);
+        Optional<Rle> kept = earlier.map(mask -> kept(crop, within(crop, mask), clicks));
+        List<Answer> answers = answers(crop, clicks, box, kept);
+        return answers.isEmpty() ? Optional.empty() : mask(crop, answers.get(Math.floorMod(choice, answers.size())));
+    }
+
+    /** Whether a mask is small in its crop, or cut off by it. */
+    boolean isRough(SamMask mask) {
+        return !crops.showsWell(mask.crop(), mask.mask().box());
+    }
+
+    /** The same object in a crop of its own, which SAM has to encode first. */
+    SamMask closer(SamMask rough, List<Click> clicks, List<Click> box) {
+        Crop better = crop(rough.frame(), Optional.of(rough.mask().box()), clicks, box);
+        return answers(better, clicks, box, Optional.of(within(better, rough.mask()))).stream()
+                .findFirst()
+                .flatMap(answer -> mask(better, answer))
+                .orElse(rough);
+    }
+
+    /** A mask that is known, as if SAM had drawn it. What the object is as a whole comes from SAM's answer that is most like it. */
+    SamMask given(int frame, Rle mask) {
+        Crop crop = crops.of(frame, mask.box());
+        Proposal alike = Collections.max(
+                inBox(crop, mask.box()),
+                Comparator.comparingDouble(
+                        answer -> crops.mask(crop, answer).mask().iou(mask)));
+        return crops.mask(crop, new Proposal(logits(mask, crop), 1, 1, alike.pointer()));
+    }
+
+    /** What a box of the frame may mean. */
+    List<Proposal> inBox(Crop crop, Box box) {
+        return segmenter.propose(crop, Prompt.box(box, crop.box(), 4 * segmenter.logits()));
+    }
+
+    /** From the share of each cell that a mask covers. A little less than half is enough, so that thin parts stay. */
+    private float[] logits(Rle mask, Crop crop) {
+        int side = segmenter.logits();
+        byte[] fine = Rle.encode(mask.decode().cut(crop.box()))
+                .resized(4 * side, 4 * side)
+                .decode()
+                .pixels();
+        float[] logits = new float[side * side];
+        for (int i = 0; i < fine.length; i++) {
+            logits[i / (4 * side) / 4 * side + i % (4 * side) / 4] += fine[i] / 16f;
+        }
+        for (int i = 0; i < logits.length; i++) {
+            logits[i] = SamMask.SUREST * (2 * logits[i] - 0.9f);
+        }
+        return logits;
+    }
+
+    private Optional<SamMask> mask(Crop crop, Answer answer) {
+        return Optional.of(crops.mask(crop, answer.proposal())).filter(SamMask::isSeen);
+    }
+
+    private Crop crop(int frame, Optional<Box> object, List<Click> clicks, List<Click> box) {
+        return object.map(known -> crops.of(
+                        frame,
+                        Stream.concat(clicks.stream(), box.stream())
+                                .map(this::pixel)
+                                .reduce(known, Box::with)))
+                .orElseGet(() -> crops.whole(frame));
+    }
+
+    private Box pixel(Click click) {
+        return new Box((int) (click.x() * (whole.width() - 1)), (int) (click.y() * (whole.height() - 1)), 1, 1);
+    }
+
+    /** SAM is often surest of a part, such as a shirt, but people click on whole objects. */
+    private static double wholeness(Answer answer) {
+        return answer.mask().area() * Math.pow(answer.proposal().score(), 10);
+    }
+
+    /** A mask without the objects that negative clicks are on. Both are at the size of the logits. */
+    private Rle kept(Crop crop, Rle mask, List<Click> clicks) {
+        List<Point> wanted = clicks.stream()
+                .filter(Click::on)
+                .map(click -> point(crop, click).inverted())
+                .toList();
+        Rle rest = mask;
+        for (Click click : clicks.stream().filter(one -> !one.on()).toList()) {
+            List<Point> unwanted = Stream.concat(
+                            wanted.stream(), Stream.of(point(crop, click).inverted()))
+                    .toList();
+            Rle before = rest;
+            rest = ask(crop, unwanted, List.of(), unwanted)
+                    .filter(answer -> answer.missed() == 0
+                            && Rle.intersection(answer.mask(), before) < MOST_TAKEN * before.area())
+                    .max(Comparator.comparingDouble(ClickChoice::wholeness))
+                    .map(answer -> before.without(answer.mask()))
+                    .orElse(before);
+        }
+        return rest;
+    }
+
+    /** A mask of the frame at the size of the logits of a crop. */
+    private Rle within(Crop crop, Rle mask) {
+        return Rle.encode(mask.decode().cut(crop.box())).resized(segmenter.logits(), segmenter.logits());
+    }
+
+    /**
+     * Answers that differ from each other, those that obey the clicks first.
+     *
+     * @param like what the object looks like so far, at the size of the logits
+     */
+    private List<Answer> answers(Crop crop, List<Click> clicks, List<Click> box, Optional<Rle> like) {
+        List<Point> corners = box.stream().map(corner -> point(crop, corner)).toList();
+        List<Point> points = clicks.stream().map(click -> point(crop, click)).toList();
+        List<Point> anchors = like.map(ClickChoice::anchors).orElse(List.of());
+        ToDoubleFunction<Answer> weight = answer -> like.map(
+                        mask -> answer.mask().iou(mask) * answer.proposal().score())
+                .orElseGet(() -> corners.isEmpty() ? wholeness(answer) : fit(answer, corners));
+        List<Answer> distinct = new ArrayList<>();
+        Stream.concat(Stream.of(0), ANCHORS.stream())
+                .map(count -> Stream.concat(anchors.stream().limit(count), points.stream())
+                        .toList())
+                .filter(prompt -> !corners.isEmpty() || prompt.stream().anyMatch(Point::on))
+                .distinct()
+                .flatMap(prompt -> ask(crop, prompt, corners, points))
+                .sorted(Comparator.comparingLong(Answer::missed)
+                        .thenComparing(Comparator.comparingDouble(weight).reversed()))
+                .forEachOrdered(answer -> {
+                    if (distinct.size() < ALTERNATIVES
+                            && distinct.stream().allMatch(other -> other.mask().iou(answer.mask()) < ALIKE)) {
+                        distinct.add(answer);
+                    }
+                });
+        return distinct;
+    }
+
+    /** People draw a box closely around the object. */
+    private static double fit(Answer answer, List<Point> corners) {
+        Box box = corners.stream()
+                .map(corner -> new Box(cell(corner.x()), cell(corner.y()), 1, 1))
+                .reduce(Box::with)
+                .orElseThrow();
+        return answer.mask().box().iou(box) * answer.proposal().score();
+    }
+
+    /** @param clicks what the answers are held against */
+    private Stream<Answer> ask(Crop crop, List<Point> prompt, List<Point> corners, List<Point> clicks) {
+        return segmenter.propose(crop, prompt(prompt, corners)).stream()
+                .map(proposal -> answer(proposal, clicks))
+                .filter(answer ->
+                        answer.proposal().presence() > 0 && answer.mask().area() > 0);
+    }
+
+    private static List<Point> anchors(Rle mask) {
+        try (PlaneFilter filter = new PlaneFilter()) {
+            return MaskPrompts.points(mask.decode(), filter).stream()
+                    .map(point -> new Point(point[0], point[1], true))
+                    .toList();
+        }
+    }
+
+    private Point point(Crop crop, Click click) {
+        Box at = pixel(click);
+        Box box = crop.box();
+        int side = 4 * segmenter.logits();
+        return new Point(
+                side * (at.left() + 0.5f - box.left()) / box.width(),
+                side * (at.top() + 0.5f - box.top()) / box.height(),
+                click.on());
+    }
+
+    private static Prompt prompt(List<Point> clicks, List<Point> corners) {
+        List<Point> points = new ArrayList<>(clicks);
+        if (!corners.isEmpty()) {
+            Point one = corners.get(0);
+            Point other = corners.get(1);
+            points.add(new Point(Math.min(one.x(), other.x()), Math.min(one.y(), other.y()), true));
+            points.add(new Point(Math.max(one.x(), other.x()), Math.max(one.y(), other.y()), true));
+        }
+        float[] places = new float[2 * points.size()];
+        int[] labels = new int[points.size()];
+        for (int i = 0; i < labels.length; i++) {
+            places[2 * i] = points.get(i).x();
+            places[2 * i + 1] = points.get(i).y();
+            int ofClick = points.get(i).on() ? Prompt.ON : Prompt.OFF;
+            labels[i] = i < clicks.size() ? ofClick : i == clicks.size() ? Prompt.TOP_LEFT : Prompt.BOTTOM_RIGHT;
+        }
+        return new Prompt(places, labels);
+    }
+
+    /** The row or column of the logits that has a place. */
+    private static int cell(float place) {
+        return (int) (place / 4);
+    }
+
+    private Answer answer(Proposal proposal, List<Point> clicks) {
+        int side = segmenter.logits();
+        float[] logits = proposal.logits();
+        BinaryMask mask = BinaryMask.where(side, side, new Box(0, 0, side, side), pixel -> logits[pixel] > 0);
+        long missed = clicks.stream()
+                .filter(click -> (logits[cell(click.y()) * side + cell(click.x())] > 0) != click.on())
+                .count();
+        return new Answer(proposal, Rle.encode(mask), missed);
+    }
+}

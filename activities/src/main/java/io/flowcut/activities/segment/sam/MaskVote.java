@@ -1,0 +1,84 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The masks of the objects of a frame, by all that speaks of them. A pixel belongs to the surest. Not thread-safe. */
+final class MaskVote {
+    /** What the mask of an object's track adds to the logits inside, and what is taken away elsewhere. */
+    private static final float INSIDE = 0.75f;
+
+    private static final float OUTSIDE = 0.05f;
+
+    /** IoU of two masks from which SAM took one object for the other. */
+    private static final double ONE_OBJECT = 0.7;
+
+    private final int width;
+    private final int height;
+
+    /** By pixel the number of a claim, from 1. */
+    private final int[] owners;
+
+    private final float[] surest;
+
+    /** @param track the object's mask by FlowCut alone, which decides where the flow is not trusted */
+    record Claim(List<WarpedMask> warped, Optional<Rle> track) {}
+
+    private MaskVote(int width, int height) {
+        this.width = width;
+        this.height = height;
+        owners = new int[width * height];
+        surest = new float[owners.length];
+    }
+
+    /** The mask of each claim, perhaps an empty one. Of two claims to the same object, the first gets all. */
+    static List<Rle> on(List<Claim> claims, int width, int height) {
+        MaskVote vote = new MaskVote(width, height);
+        List<Rle> alone = new ArrayList<>();
+        for (Claim claim : claims) {
+            alone.add(vote.count(claim, alone));
+        }
+        return IntStream.range(0, claims.size())
+                .mapToObj(i -> vote.won(i + 1, alone.get(i)))
+                .toList();
+    }
+
+    /** Gives a claim the pixels that it is surer of than those before; returns all that it would have alone. */
+    private Rle count(Claim claim, List<Rle> before) {
+        float[] sums = new float[owners.length];
+        claim.track().ifPresent(mask -> mask.forEachPixel(pixel -> sums[pixel] = INSIDE));
+        Box box = claim.warped().stream().map(WarpedMask::box).reduce(Box::with).orElse(new Box(0, 0, 0, 0));
+        Rle alone = Rle.encode(BinaryMask.where(width, height, box, pixel -> {
+            for (WarpedMask warped : claim.warped()) {
+                sums[pixel] += warped.at(pixel % width, pixel / width);
+            }
+            return sums[pixel] > OUTSIDE;
+        }));
+        if (before.stream().allMatch(other -> other.iou(alone) < ONE_OBJECT)) {
+            alone.forEachPixel(pixel -> {
+                if (sums[pixel] > surest[pixel]) {
+                    surest[pixel] = sums[pixel];
+                    owners[pixel] = before.size() + 1;
+                }
+            });
+        }
+        return alone;
+    }
+
+    private Rle won(int owner, Rle alone) {
+        BinaryMask mask = BinaryMask.where(width, height, alone.box(), pixel -> owners[pixel] == owner);
+        Specks.forPinholes(mask, pixel -> {
+            if (owners[pixel] == 0) {
+                owners[pixel] = owner;
+                mask.pixels()[pixel] = 1;
+            }
+        });
+        Specks.remove(mask);
+        return Rle.encode(mask);
+    }
+}

@@ -1,0 +1,198 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Finds the objects of a shot and tracks them through its key frames, the surest prompt first. What an object covers is taken from all prompts.
+ * So tracks that were pieces of it go, and what is left of a track that held two objects prompts the second. Not thread-safe.
+ */
+final class ObjectTracker {
+    /** Frames from one key frame to the next. */
+    private static final int STRIDE = 4;
+
+    /** Masks that must be left of a track for it to prompt a further object. */
+    private static final double LEAST_LEFT = 1;
+
+    /** Support below which the shot does not agree on an object. */
+    private static final double LEAST_SUPPORT = 0.05;
+
+    /** Mean objectness below which a prompt or an object is smoke, a shadow or a reflection. */
+    private static final double LEAST_OBJECTNESS = 0.3;
+
+    /** Key frames in a row without the object, after which it is looked for only where a prompt is. */
+    private static final int PATIENCE = 2;
+
+    /** Share of a mask that prompts have to cover to speak for it in full. */
+    private static final double COVERED = 0.5;
+
+    private final Segmenter segmenter;
+    private final Crops crops;
+    private final ObjectSearch search;
+    private final Shot shot;
+    private final NavigableSet<Integer> keys = new TreeSet<>();
+
+    ObjectTracker(Segmenter segmenter, Crops crops, Shot shot) {
+        this.segmenter = segmenter;
+        this.crops = crops;
+        search = new ObjectSearch(segmenter, crops);
+        this.shot = shot;
+        int frames = shot.pictures().size();
+        // Counted in the video, so that the frames with objectness are among them.
+        for (int frame = Math.floorMod(-shot.first(), STRIDE); frame < frames; frame += STRIDE) {
+            keys.add(frame);
+        }
+        keys.add(0);
+        keys.add(frames - 1);
+    }
+
+    /** @param score of each of its masks */
+    record Found(TrackedObject object, double score) {}
+
+    /** The first and the last frame are among them. */
+    NavigableSet<Integer> keyFrames() {
+        return keys;
+    }
+
+    /** The objects that the tracks of the shot prompt. */
+    List<Found> process() {
+        List<PromptTrack> prompts = new ArrayList<>(shot.tracks().stream()
+                .map(track -> PromptTrack.of(track).in(keys))
+                .toList());
+        List<Found> found = new ArrayList<>();
+        while (true) {
+            prompts.removeIf(prompt -> prompt.left() < LEAST_LEFT);
+            if (prompts.isEmpty()) {
+                return found;
+            }
+            prompts.sort(Comparator.comparingDouble(PromptTrack::weight).reversed());
+            PromptTrack prompt = prompts.get(0);
+            List<TrackedObject> others = found.stream().map(Found::object).toList();
+            Optional<SeedChoice.Seed> seed = seed(prompt, prompts, others);
+            if (seed.isEmpty()) {
+                prompts.remove(0);
+                continue;
+            }
+            TrackedObject object = new TrackedObject(prompt, seed.get().drawn());
+            SamMask first = object.seed();
+            if (!crops.showsWell(first.crop(), first.mask().box())) {
+                // The crop was chosen for the prompt, which may be a small piece of the object.
+                object.add(search.find(crops.of(first.frame(), first.mask().box()), first, List.of()));
+            }
+            // The two directions share no frame, so neither sees what the other one does.
+            Concurrently.run(
+                    () -> follow(object, keys.tailSet(first.frame(), false), prompts),
+                    () -> follow(object, keys.headSet(first.frame(), false).descendingSet(), prompts));
+            if (!object.isPartOf(others)
+                    && hasObjectness(frame -> object.at(frame).map(SamMask::mask))) {
+                found.add(new Found(object, score(object, prompts)));
+            }
+            prompts.replaceAll(one -> one.without(object));
+            // A prompt that is nearly as it was would give the same object again.
+            if (prompts.get(0).left() > 0.9 * prompt.left()) {
+                prompts.remove(0);
+            }
+            if (others.isEmpty()) {
+                // The best object has had a close look. The others share the encoder's work.
+                keys.forEach(frame -> crops.share(
+                        frame, masks(prompts, frame).stream().map(Rle::box).toList()));
+            }
+        }
+    }
+
+    private Optional<SeedChoice.Seed> seed(PromptTrack prompt, List<PromptTrack> prompts, List<TrackedObject> others) {
+        if (!hasObjectness(prompt::at)) {
+            return Optional.empty();
+        }
+        return new SeedChoice(segmenter, crops)
+                .process(prompt, frame -> Rle.merge(masks(prompts, frame), false), others)
+                .filter(seed -> seed.support() >= LEAST_SUPPORT);
+    }
+
+    private boolean hasObjectness(IntFunction<Optional<Rle>> masks) {
+        return shot.objectness(masks).orElse(1) >= LEAST_OBJECTNESS;
+    }
+
+    private static List<Rle> masks(List<PromptTrack> prompts, int frame) {
+        return prompts.stream().flatMap(prompt -> prompt.at(frame).stream()).toList();
+    }
+
+    private void follow(TrackedObject object, Set<Integer> frames, List<PromptTrack> prompts) {
+        SamMask recent = object.seed();
+        int missed = 0;
+        for (int frame : frames) {
+            if (missed >= PATIENCE
+                    && prompts.stream().allMatch(prompt -> prompt.at(frame).isEmpty())) {
+                continue;
+            }
+            Optional<Box> last = missed == 0 ? Optional.of(recent.mask().box()) : Optional.empty();
+            Crop crop = Stream.concat(last.stream(), object.prompt().at(frame).map(Rle::box).stream())
+                    .reduce(Box::with)
+                    .map(expected -> crops.of(frame, expected))
+                    .orElseGet(() -> crops.whole(frame));
+            SamMask drawn = search.find(crop, object.seed(), List.of(recent));
+            object.add(drawn);
+            missed = drawn.isSeen() ? 0 : missed + 1;
+            if (drawn.isSeen()) {
+                recent = drawn;
+            }
+        }
+    }
+
+    /**
+     * Draws an object in one more frame.
+     *
+     * @param around masks at one or both sides that show it
+     */
+    void drawBetween(TrackedObject object, int frame, List<SamMask> around) {
+        Box expected = around.stream()
+                .map(drawn -> drawn.mask().box())
+                .reduce(Box::with)
+                .orElseThrow();
+        object.add(search.in(crops.of(frame, expected), object.seed(), around));
+    }
+
+    /**
+     * SAM tracks a tree as well as a dog. So an object scores as the prompts that it covers do, however long it is seen, and by the IoU that SAM
+     * predicts.
+     */
+    private static double score(TrackedObject object, List<PromptTrack> prompts) {
+        double scores = 0;
+        double frames = 0;
+        for (SamMask drawn : object.seen()) {
+            double covered = 0;
+            double sum = 0;
+            for (PromptTrack prompt : prompts) {
+                TrackMask mask = prompt.masks().get(drawn.frame());
+                if (mask != null) {
+                    double share = Rle.intersection(mask.mask(), drawn.mask())
+                            / (double) drawn.mask().area();
+                    covered += share;
+                    sum += share * mask.score();
+                }
+            }
+            scores += sum / Math.max(COVERED, covered);
+            frames += covered / Math.max(COVERED, covered);
+        }
+        double predicted = object.seen().stream()
+                .mapToDouble(drawn -> drawn.proposal().score())
+                .average()
+                .orElse(0);
+        // The root, because the score of a track is the square of that of its masks.
+        return frames == 0
+                ? 0
+                : Math.min(
+                        1,
+                        scores * Math.sqrt(predicted / (frames * object.seen().size())));
+    }
+}

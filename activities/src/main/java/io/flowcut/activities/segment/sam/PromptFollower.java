@@ -1,0 +1,209 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.FrameRange;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/** Follows several objects of a video from their prompts, as a review follows one from its clicks. Objects near each other share SAM's encoder. Not thread-safe. */
+public final class PromptFollower implements AutoCloseable {
+    /** Key frames in a row without an object, after which it is not looked for any more. */
+    public static final int PATIENCE = ObjectFollower.PATIENCE;
+
+    /** The most steps from one key frame to the next. */
+    public static final int STEPS = 4;
+
+    /** IoU of an object's shapes in two key frames, below which it needs two steps between them, and four. Others are interpolated well. */
+    private static final double CHANGING = 0.65;
+
+    private static final double FAST = 0.45;
+
+    /** IoU from which two objects have found the same thing, so that one of them is hidden. */
+    private static final double SAME = 0.5;
+
+    /** Memory for encoded crops. Each serves the objects of one frame, and then their memories for the next one. */
+    private static final long KEPT_BYTES = 80L << 20;
+
+    private final Model<Sam> model;
+
+    private final Crops crops;
+    private final ObjectSearch search;
+    private final ClickChoice clicks;
+    private final Map<Integer, Followed> objects = new TreeMap<>();
+
+    private static final class Followed {
+        private final ObjectFollower follower;
+
+        /** The frames in which it may be. */
+        private final FrameRange range;
+
+        /** Into how many steps the way to the next key frame is divided. */
+        private int steps = 2;
+
+        Followed(ObjectFollower follower, FrameRange range) {
+            this.follower = follower;
+            this.range = range;
+        }
+    }
+
+    /**
+     * What says which object is meant, on the grid of the images.
+     *
+     * @param object a mask or a box; not used where there are points
+     */
+    public record Seed(int frame, FrameObject object, List<Click> points) {}
+
+    /**
+     * @param name of the model in the cache, or its folder
+     * @param frames the images of the video, all of the size given
+     * @param alive run before each question; may throw to end the work
+     */
+    public PromptFollower(
+            ModelRuntime runtime, String name, IntFunction<RgbImage> frames, int width, int height, Runnable alive) {
+        model = SamSegmenter.open(runtime, name);
+        Segmenter segmenter = new SamSegmenter(model, Sam::fastSide, frames, KEPT_BYTES, alive);
+        crops = new Crops(width, height);
+        search = new ObjectSearch(segmenter, crops);
+        clicks = new ClickChoice(segmenter, crops, width, height);
+    }
+
+    /** Prepares the crops for objects of one frame. */
+    public void share(int frame, List<Box> boxes) {
+        crops.share(frame, boxes);
+    }
+
+    /**
+     * Begins to follow an object, and returns its mask in the frame of its prompt; empty where SAM sees nothing there.
+     *
+     * @param range the frames in which it is looked for
+     * @param recent where it was seen last, if that was not in this frame
+     * @param missed key frames in which it was looked for since
+     */
+    public Optional<FrameObject> begin(int number, Seed seed, FrameRange range, Optional<Seed> recent, int missed) {
+        return mask(seed).map(first -> {
+            objects.put(
+                    number,
+                    new Followed(
+                            new ObjectFollower(
+                                    search, first, recent.flatMap(this::mask).orElse(first), missed),
+                            range));
+            return object(first);
+        });
+    }
+
+    /** The frame after some of the {@link #STEPS} between two key frames; the same ones in both directions. */
+    public static int between(int from, int to, int step) {
+        return (int) Math.round(from + (to - from) * (double) step / STEPS);
+    }
+
+    /**
+     * Goes from one key frame to the next. Objects whose shape changes fast are also looked for in frames between them.
+     *
+     * @return by frame, the objects that are seen in it, by their numbers
+     */
+    public Map<Integer, Map<Integer, FrameObject>> advance(int from, int to) {
+        objects.values().removeIf(object -> object.follower.isLost());
+        Map<Followed, Rle> before = new HashMap<>();
+        objects.values().forEach(object -> before.put(object, object.follower.recent()));
+        Map<Integer, Map<Integer, Followed>> due =
+                new TreeMap<>(from < to ? Comparator.<Integer>naturalOrder() : Comparator.<Integer>reverseOrder());
+        objects.forEach((number, object) -> IntStream.rangeClosed(1, object.steps)
+                .map(step -> between(from, to, step * STEPS / object.steps))
+                .filter(frame -> frame != from && object.range.first() <= frame && frame < object.range.end())
+                .forEach(frame ->
+                        due.computeIfAbsent(frame, none -> new TreeMap<>()).put(number, object)));
+        Map<Integer, Map<Integer, FrameObject>> seen = new TreeMap<>();
+        due.forEach((frame, some) -> seen.put(frame, look(frame, some)));
+        before.forEach((object, mask) -> {
+            double alike = object.follower.expected().isEmpty() ? 1 : shapeIou(mask, object.follower.recent());
+            object.steps = alike < FAST ? STEPS : alike < CHANGING ? 2 : 1;
+        });
+        return seen;
+    }
+
+    private Map<Integer, FrameObject> look(int frame, Map<Integer, Followed> some) {
+        crops.share(
+                frame,
+                some.values().stream()
+                        .flatMap(object -> object.follower.expected().stream())
+                        .toList());
+        Map<Integer, SamMask> found = new TreeMap<>();
+        Map<Integer, Double> steady = new HashMap<>();
+        some.forEach((number, object) -> {
+            SamMask mask = object.follower.look(frame);
+            found.put(number, mask);
+            steady.put(
+                    number,
+                    object.follower.expected().isEmpty() ? 0 : mask.mask().iou(object.follower.recent()));
+        });
+        // SAM takes a neighbour for an object that is hidden. The one that has changed least is the true one.
+        Map<Integer, FrameObject> seen = new TreeMap<>();
+        some.keySet().stream()
+                .sorted(Comparator.comparing(steady::get).reversed())
+                .forEachOrdered(number -> {
+                    Optional<SamMask> own = Optional.ofNullable(found.get(number))
+                            .filter(mask -> mask.isSeen()
+                                    && seen.values().stream()
+                                            .allMatch(other -> other.mask().iou(mask.mask()) < SAME));
+                    Objects.requireNonNull(some.get(number)).follower.take(own);
+                    own.ifPresent(mask -> seen.put(number, object(mask)));
+                });
+        return seen;
+    }
+
+    /** With the centres of their boxes on each other. */
+    private static double shapeIou(Rle one, Rle other) {
+        Box from = one.box();
+        Box to = other.box();
+        return BoxedMask.of(one)
+                .moved(
+                        (to.left() + to.right() - from.left() - from.right()) / 2.0,
+                        (to.top() + to.bottom() - from.top() - from.bottom()) / 2.0)
+                .iou(BoxedMask.of(other));
+    }
+
+    private static FrameObject object(SamMask mask) {
+        return new FrameObject(
+                mask.mask(), Math.max(0, Math.min(1, mask.proposal().score())));
+    }
+
+    private Optional<SamMask> mask(Seed seed) {
+        if (seed.object().mask().area() == 0) {
+            // It is too small for the size of the images.
+            return Optional.empty();
+        }
+        if (!seed.points().isEmpty()) {
+            return clicks.first(seed.frame(), seed.points(), List.of(), Optional.empty(), 0)
+                    .map(mask -> clicks.isRough(mask) ? clicks.closer(mask, seed.points(), List.of()) : mask);
+        }
+        if (!seed.object().boxOnly()) {
+            return Optional.of(clicks.given(seed.frame(), seed.object().mask())).filter(SamMask::isSeen);
+        }
+        Box box = seed.object().mask().box();
+        Crop crop = crops.of(seed.frame(), box);
+        return clicks.inBox(crop, box).stream()
+                .map(answer -> crops.mask(crop, answer))
+                .filter(SamMask::isSeen)
+                .max(Comparator.comparingDouble(
+                        mask -> mask.proposal().score() * mask.mask().box().iou(box)));
+    }
+
+    @Override
+    public void close() {
+        model.close();
+    }
+}

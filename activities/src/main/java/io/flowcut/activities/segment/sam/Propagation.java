@@ -1,0 +1,51 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.FrameRange;
+
+/** Carries a mask through a range of frames, one frame at a time: forwards to its end, then backwards to its start. Not thread-safe. */
+public final class Propagation {
+
+    private final ObjectSearch search;
+    private final SamMask seed;
+    private final SamMask start;
+    private final FrameRange range;
+    private ObjectFollower follower;
+    private int direction = 1;
+    private int frame;
+
+    /** @param mask empty where the object is not seen */
+    public record Step(int frame, Rle mask) {}
+
+    /**
+     * @param seed says which object is meant
+     * @param start its mask in the frame at which this begins
+     */
+    Propagation(ObjectSearch search, SamMask seed, SamMask start, FrameRange range) {
+        this.search = search;
+        this.seed = seed;
+        this.start = start;
+        this.range = range;
+        follower = new ObjectFollower(search, seed, start, 0);
+        frame = start.frame();
+    }
+
+    /** The number of frames that are still to do; it is done at 0. */
+    public int remaining() {
+        return direction > 0 ? range.end() - frame + start.frame() - range.first() : frame - range.first() + 1;
+    }
+
+    /** The next frame, while some remain; the first is that of the start. */
+    public Step next() {
+        SamMask found = frame == start.frame() ? start : follower.next(frame);
+        frame += direction;
+        if (direction > 0 && (frame == range.end() || follower.isLost())) {
+            direction = -1;
+            frame = start.frame() - 1;
+            follower = new ObjectFollower(search, seed, start, 0);
+        } else if (follower.isLost()) {
+            frame = range.first() - 1;
+        }
+        return new Step(found.frame(), found.mask());
+    }
+}

@@ -1,0 +1,113 @@
+package io.flowcut.activities.segment.sam;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.sam2.ImageEmbedding;
+import io.flowcut.activities.models.sam2.Memory;
+import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Proposal;
+import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.activities.models.store.ModelCard;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+/** Puts the questions about a shot to SAM 2.1. Thread-safe. */
+final class SamSegmenter implements Segmenter {
+    /** Memory for the crops that are kept as SAM sees them, so that further objects need not encode them again. */
+    static final long KEPT_BYTES = 190L << 20;
+
+    /** Bytes of an encoded crop for each of its pixels. */
+    private static final long BYTES_PER_PIXEL = 16;
+
+    /** Bounds SAM's memories of masks, which take a byte a pixel each. A crowded shot would otherwise fill the heap with them. */
+    private static final long MEMORIES_BYTES = 50L << 20;
+
+    private final Model<Sam> model;
+    private final IntFunction<RgbImage> frames;
+    private final Runnable alive;
+    private final ImageTensor tensors;
+    private final int side;
+    private final Cache<Crop, ImageEmbedding> seen;
+    private final Cache<SamMask, Memory> memories;
+
+    /**
+     * @param model stays open
+     * @param input the height and width at which it sees crops
+     * @param keptBytes at most {@link #KEPT_BYTES}
+     * @param alive run before each question; may throw to end the work
+     */
+    SamSegmenter(
+            Model<Sam> model,
+            Function<Sam, Integer> input,
+            IntFunction<RgbImage> frames,
+            long keptBytes,
+            Runnable alive) {
+        this.model = model;
+        this.frames = frames;
+        this.alive = alive;
+        tensors = new ImageTensor(model.card().input());
+        side = model.run("loading", input);
+        seen = Caffeine.newBuilder()
+                .maximumSize(keptBytes / (BYTES_PER_PIXEL * side * side))
+                .executor(Runnable::run)
+                .build();
+        memories = Caffeine.newBuilder()
+                .maximumSize(MEMORIES_BYTES / side / side)
+                .executor(Runnable::run)
+                .build();
+    }
+
+    /** @param name of a model in the cache, or its folder */
+    static Model<Sam> open(ModelRuntime runtime, String name) {
+        return Architectures.open(runtime, name, ModelCard.Kind.OUTLINE, Sam.class);
+    }
+
+    @Override
+    public int logits() {
+        return side / 4;
+    }
+
+    @Override
+    public List<Proposal> propose(Crop crop, Prompt prompt) {
+        alive.run();
+        ImageEmbedding picture = see(crop);
+        return model.run("an image", sam -> sam.propose(picture, prompt));
+    }
+
+    @Override
+    public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
+        alive.run();
+        Memory shown = memory(seed);
+        List<Memory> others = recent.stream()
+                .filter(one -> !one.equals(seed))
+                .map(this::memory)
+                .toList();
+        ImageEmbedding picture = see(crop);
+        List<Proposal> proposals = model.run("an image", sam -> sam.follow(picture, shown, others));
+        return Collections.max(proposals, Comparator.comparingDouble(Proposal::score));
+    }
+
+    private Memory memory(SamMask drawn) {
+        return memories.get(drawn, key -> {
+            ImageEmbedding picture = see(drawn.crop());
+            return model.run("an image", sam -> sam.remember(picture, drawn.proposal()));
+        });
+    }
+
+    private ImageEmbedding see(Crop crop) {
+        return seen.get(crop, key -> {
+            RgbImage part = frames.apply(crop.frame()).cut(crop.box());
+            Tensor stretched = tensors.of(List.of(part), side, side);
+            return model.run("an image", sam -> sam.see(stretched));
+        });
+    }
+}

@@ -1,0 +1,140 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.base.step.ChunkedRecords;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.FrameObjectsCodec;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.shots.FrameTokens;
+import io.flowcut.activities.track.TrackBuilder;
+import io.flowcut.activities.track.VideoMatching;
+import io.flowcut.activities.track.VideoMotion;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+
+/** The masks of a window of a video by SAM, prompted with those of the conditional random field. Not thread-safe. */
+public final class SamStep {
+    /** To be raised whenever the same masks and frames give another result. */
+    private static final int VERSION = 7;
+
+    /** Pixels that images are reduced to, for all those of a shot are in memory. */
+    private static final double MOST_PIXELS = 1024 * 576;
+
+    /** Memory for the crops and memories that SAM keeps, and for the flow of a span. */
+    private static final long KEPT_BYTES = SamSegmenter.KEPT_BYTES + (100L << 20);
+
+    /** Not the user's: other settings of the matching are not to ask SAM again. */
+    private static final MatchingConfig MATCHING = MatchingConfig.DEFAULT;
+
+    private final VideoInfo video;
+    private final FrameSource source;
+    private final ChunkedRecords refined;
+    private final ChunkedRecords tokens;
+    private final VideoMotion motion;
+    private final Plan.Traits traits;
+    private final int width;
+    private final int height;
+    private final FrameObjectsCodec codec = new FrameObjectsCodec();
+
+    /** @param refined masks from the first frame of the stretch on, as are the tokens and the motion; all stay open */
+    public SamStep(
+            VideoInfo video,
+            FrameSource source,
+            ChunkedRecords refined,
+            ChunkedRecords tokens,
+            VideoMotion motion,
+            Plan.Traits traits) {
+        this.tokens = tokens;
+        this.traits = traits;
+        this.video = video;
+        this.source = source;
+        this.refined = refined;
+        this.motion = motion;
+        FrameSize size = new FrameSize(video.width(), video.height()).withinPixels(MOST_PIXELS);
+        width = size.width();
+        height = size.height();
+    }
+
+    /**
+     * The key of the masks of a stretch.
+     *
+     * @param read keys of the shots of the video, and of the refined masks
+     * @param network identity of the network
+     */
+    public static StepKey key(List<StepKey> read, FrameRange stretch, String network) {
+        StepKey key =
+                StepKey.of("outline", VERSION).frames(stretch).input(network).input("tracks " + VideoMatching.VERSION);
+        for (StepKey input : read) {
+            key = key.input(input.hex());
+        }
+        return key;
+    }
+
+    /** Memory that a stretch takes while it is in work. */
+    public static long bytes(VideoInfo video, FrameRange stretch) {
+        return KEPT_BYTES + 3L * stretch.size() * (long) Math.min(MOST_PIXELS, (double) video.width() * video.height());
+    }
+
+    /**
+     * A record for each frame.
+     *
+     * @param shots the first frame of each shot of the video
+     * @param progress told the finished frames, also while their number stays
+     */
+    public List<byte[]> process(FrameRange stretch, List<Integer> shots, SamRefiner outliner, IntConsumer progress) {
+        List<byte[]> records = new ArrayList<>();
+        while (records.size() < stretch.size()) {
+            int first = stretch.first() + records.size();
+            int end = shots.stream().filter(cut -> cut > first).reduce(stretch.end(), Math::min);
+            for (List<FrameObject> masks : outliner.process(read(first, end), () -> progress.accept(records.size()))) {
+                records.add(
+                        codec.encode(resized(stretch.first() + records.size(), masks, video.width(), video.height())));
+            }
+        }
+        return records;
+    }
+
+    private Shot read(int first, int end) {
+        List<RgbImage> pictures = new ArrayList<>();
+        List<List<FrameObject>> masks = new ArrayList<>();
+        TrackBuilder tracks = new TrackBuilder(MATCHING, traits, MaskSpill.temporary());
+        Map<Integer, FrameTokens> withObjectness = new TreeMap<>();
+        for (int frame = first; frame < end; frame++) {
+            RgbImage picture = source.read(frame);
+            boolean fits = picture.width() == width && picture.height() == height;
+            pictures.add(fits ? picture : new RgbImage(width, height, PlaneFilter.pixels(picture, width, height)));
+            FrameObjects found =
+                    resized(frame - first, codec.decode(refined.next()).objects(), width, height);
+            masks.add(found.objects());
+            tracks.add(found.from(MATCHING.minMaskScore()), motion.next());
+            FrameTokens seen = FrameTokens.decode(tokens.next());
+            if (seen.objectness().length > 0) {
+                withObjectness.put(frame - first, seen);
+            }
+        }
+        return new Shot(first, pictures, masks, tracks.finish(), withObjectness);
+    }
+
+    private static FrameObjects resized(int frame, List<FrameObject> masks, int width, int height) {
+        return new FrameObjects(
+                frame,
+                width,
+                height,
+                masks.stream()
+                        .map(mask -> mask.resized(width, height))
+                        .filter(mask -> mask.mask().area() > 0)
+                        .toList());
+    }
+}

@@ -1,0 +1,110 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.models.sam2.Proposal;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * Lets the shot vote on what the object in a prompt is. SAM makes proposals in some frames all over the shot, and the winner of each frame is
+ * tracked into the others. The one with most support in all of them is the seed, from which the object is tracked.
+ */
+final class SeedChoice {
+    /** Frames that vote for the first object of a shot, and for others. */
+    private static final int PROBES = 5;
+
+    private static final int FEWER_PROBES = 3;
+
+    /** Support in its own frame below which a winner is not worth tracking into the others. */
+    private static final double LEAST_OWN_SUPPORT = 0.08;
+
+    /** Share of a seed that other objects may have. */
+    private static final double MOST_TAKEN = 0.3;
+
+    private final Segmenter segmenter;
+    private final Crops crops;
+
+    SeedChoice(Segmenter segmenter, Crops crops) {
+        this.segmenter = segmenter;
+        this.crops = crops;
+    }
+
+    /** @param support the mean over the frames that voted; 0.2 to 1 for most objects, and next to 0 for shadows and spray */
+    record Seed(SamMask drawn, double support) {}
+
+    private record Probe(Crop crop, ProposalVote vote) {}
+
+    /**
+     * Chooses; nothing where SAM sees no new object.
+     *
+     * @param foreground by frame, what no object has yet
+     * @param others objects that are tracked already
+     */
+    Optional<Seed> process(PromptTrack prompt, IntFunction<Rle> foreground, List<TrackedObject> others) {
+        List<Probe> probes = Concurrently.map(
+                frames(prompt, others.isEmpty() ? PROBES : FEWER_PROBES),
+                mask -> probe(mask, foreground.apply(mask.frame())));
+        List<Seed> winners = new ArrayList<>();
+        for (Probe probe : probes) {
+            probe.vote()
+                    .winner()
+                    .ifPresent(winner -> winners.add(new Seed(
+                            crops.mask(probe.crop(), winner), probe.vote().support(winner))));
+        }
+        // Tracking takes most of the time, so only the better half of the winners is compared.
+        return winners.stream()
+                .filter(winner -> winner.support() >= LEAST_OWN_SUPPORT
+                        && winner.drawn().isSeen()
+                        && TrackedObject.taken(winner.drawn(), others) <= MOST_TAKEN)
+                .sorted(Comparator.comparingDouble(Seed::support).reversed())
+                .limit((probes.size() + 1) / 2)
+                .map(winner -> new Seed(winner.drawn(), support(winner.drawn(), probes)))
+                .max(Comparator.comparingDouble(Seed::support));
+    }
+
+    /** Evenly spread over the masks that are not much smaller than usual, as those of an occluded object are. */
+    private static List<TrackMask> frames(PromptTrack prompt, int most) {
+        double usual = Median.of(prompt.masks().values().stream()
+                .mapToDouble(mask -> (double) mask.mask().area())
+                .toArray());
+        List<TrackMask> whole = prompt.masks().values().stream()
+                .filter(mask -> mask.mask().area() > usual / 2)
+                .toList();
+        int count = Math.min(most, whole.size());
+        return IntStream.range(0, count)
+                .mapToObj(i -> whole.get((2 * i + 1) * whole.size() / (2 * count)))
+                .toList();
+    }
+
+    private Probe probe(TrackMask prompt, Rle foreground) {
+        Crop crop = crops.of(prompt.frame(), prompt.mask().box());
+        Rle mask = inLogits(prompt.mask(), crop);
+        ProposalVote vote = new ProposalVote(mask, inLogits(foreground, crop).decode());
+        try (PlaneFilter filter = new PlaneFilter()) {
+            MaskPrompts.of(mask.decode(), filter)
+                    .forEach(one -> vote.add(segmenter.propose(crop, one.prompt()), one.votes()));
+        }
+        return new Probe(crop, vote);
+    }
+
+    private Rle inLogits(Rle mask, Crop crop) {
+        return Rle.encode(mask.decode().cut(crop.box())).resized(segmenter.logits(), segmenter.logits());
+    }
+
+    private double support(SamMask seed, List<Probe> probes) {
+        List<Double> supports = Concurrently.map(probes, probe -> {
+            Proposal found = probe.crop().equals(seed.crop())
+                    ? seed.proposal()
+                    : segmenter.follow(probe.crop(), seed, List.of());
+            return found.presence() > 0 ? found.score() * probe.vote().support(found) : 0;
+        });
+        return supports.stream().reduce(0.0, Double::sum) / probes.size();
+    }
+}

@@ -1,0 +1,22 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Proposal;
+import java.util.List;
+
+/** What can be asked about the crops of one shot. */
+interface Segmenter {
+    /** Height and width of the logits of a proposal, which cover its crop. Prompts are in pixels of an image four times as large. */
+    int logits();
+
+    /** What a prompt may mean: a whole object, and parts of it. */
+    List<Proposal> propose(Crop crop, Prompt prompt);
+
+    /**
+     * The same object in another crop.
+     *
+     * @param seed says which object is meant
+     * @param recent the object in frames close by, the nearest first
+     */
+    Proposal follow(Crop crop, SamMask seed, List<SamMask> recent);
+}

@@ -1,0 +1,125 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.flow.FlowEstimator;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Identity;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.segment.crf.ColourMeter;
+import io.flowcut.workflows.config.MatchingConfig;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The masks of a shot by SAM: objects are {@linkplain ObjectTracker followed} through key frames and carried through the
+ * {@linkplain Span spans} between. A mask of FlowCut's that none of them accounts for stays, with a lower score.
+ */
+final class ShotMasks {
+    /** Masks that SAM predicts between two key frames, for all objects together; what one does not use is left to the next. */
+    private static final int MASKS_A_SPAN = 1;
+
+    /** Share of a mask of FlowCut's, or of an object, that they have in common when the object takes its place. */
+    private static final double REPLACED = 0.3;
+
+    /** What the score of a mask of FlowCut's is multiplied by when no object accounts for it. Most are spray or parts of a crowd. */
+    private static final double UNCONFIRMED = 0.8;
+
+    private final Shot shot;
+    private final ObjectTracker follower;
+    private final FlowEstimator flow;
+    private final int width;
+    private final int height;
+
+    /** Masks that SAM may still predict between key frames. */
+    private int allowed;
+
+    ShotMasks(Shot shot, Segmenter segmenter, FlowEstimator flow) {
+        this.shot = shot;
+        this.flow = flow;
+        width = shot.pictures().get(0).width();
+        height = shot.pictures().get(0).height();
+        follower = new ObjectTracker(segmenter, new Crops(width, height), shot);
+    }
+
+    /** The masks of each frame, at the size of the images. */
+    List<List<FrameObject>> process() {
+        List<ObjectTracker.Found> objects = follower.process();
+        if (objects.isEmpty()) {
+            // Identities from before say nothing beside those that SAM gives in other windows.
+            return shot.masks().stream()
+                    .map(frame -> frame.stream()
+                            .map(own -> unconfirmed(own, own.mask()))
+                            .toList())
+                    .toList();
+        }
+        return carry(objects);
+    }
+
+    /** While SAM draws in one span, another thread counts the votes of the one before, and estimates the flow of the next. */
+    private List<List<FrameObject>> carry(List<ObjectTracker.Found> objects) {
+        List<List<FrameObject>> frames = new ArrayList<>();
+        Deque<List<MaskVote.Claim>> uncounted = new ArrayDeque<>();
+        Runnable count = () -> {
+            while (!uncounted.isEmpty()) {
+                frames.add(masks(objects, uncounted.remove(), frames.size()));
+            }
+        };
+        Span next = span(0);
+        for (int first : follower.keyFrames()) {
+            Span span = next;
+            allowed += MASKS_A_SPAN;
+            next = Concurrently.beside(() -> allowed -= span.fill(objects, follower, allowed), () -> {
+                count.run();
+                return span(span.last());
+            });
+            for (int t = first; t < Math.max(span.last(), first + 1); t++) {
+                int frame = t;
+                uncounted.add(objects.stream()
+                        .map(found -> span.claim(found.object(), frame))
+                        .toList());
+            }
+        }
+        count.run();
+        return frames;
+    }
+
+    private Span span(int first) {
+        int last = Objects.requireNonNullElse(follower.keyFrames().higher(first), first);
+        return new Span(shot.pictures(), first, last, flow);
+    }
+
+    private List<FrameObject> masks(List<ObjectTracker.Found> objects, List<MaskVote.Claim> claims, int frame) {
+        List<Rle> voted = MaskVote.on(claims, width, height);
+        List<FrameObject> masks = new ArrayList<>();
+        for (int i = 0; i < voted.size(); i++) {
+            Rle outline = voted.get(i);
+            if (outline.area() > 0) {
+                // The masks that led to it were good enough to be matched.
+                double score = Math.max(
+                        MatchingConfig.DEFAULT.minMaskScore(), objects.get(i).score());
+                masks.add(new FrameObject(
+                                outline,
+                                score,
+                                ColourMeter.process(shot.pictures().get(frame), outline.decode()))
+                        .with(new Identity(shot.first(), i, true), null, null));
+            }
+        }
+        Rle taken = Rle.merge(voted, false);
+        for (FrameObject own : shot.masks().get(frame)) {
+            if (voted.stream().noneMatch(outline -> replaces(outline, own.mask())) && !replaces(taken, own.mask())) {
+                masks.add(unconfirmed(own, own.mask().without(taken)));
+            }
+        }
+        return masks;
+    }
+
+    private static FrameObject unconfirmed(FrameObject own, Rle left) {
+        return new FrameObject(left, UNCONFIRMED * own.score(), own.colours());
+    }
+
+    private static boolean replaces(Rle outline, Rle mask) {
+        return Rle.intersection(outline, mask) > REPLACED * Math.min(outline.area(), mask.area());
+    }
+}

@@ -1,0 +1,134 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.flow.Correspondence;
+import io.flowcut.activities.flow.FlowEstimator;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.image.RgbImage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The frames from one key frame to the next. The flow carries masks through them; where it does not bring one mask of an object onto
+ * the next, SAM draws a frame between. Not thread-safe.
+ */
+final class Span {
+    /** Square of the distance in pixels of the flow by which it may fail to lead back. */
+    private static final double FLOW_NOISE = 1;
+
+    /** What a frame between two masks has to promise, in IoU over all frames between them. */
+    private static final double LEAST_GAIN = 0.25;
+
+    /** Power of its score by which an object comes first. */
+    private static final int RANK = 3;
+
+    /** IoU with a mask from which the object's track is believed in the frames beside it. */
+    private static final double AGREEING = 0.5;
+
+    private final int first;
+    private final int last;
+    private final List<Correspondence> forward = new ArrayList<>();
+    private final List<Correspondence> backward = new ArrayList<>();
+    private final Map<List<Integer>, Correspondence> ways = new HashMap<>();
+
+    /** @param pictures of the shot */
+    Span(List<RgbImage> pictures, int first, int last, FlowEstimator flow) {
+        this.first = first;
+        this.last = last;
+        for (int t = first; t < last; t++) {
+            FlowField there = flow.estimate(pictures.get(t), pictures.get(t + 1));
+            FlowField back = flow.estimate(pictures.get(t + 1), pictures.get(t));
+            forward.add(Correspondence.of(there, back, FLOW_NOISE));
+            backward.add(Correspondence.of(back, there, FLOW_NOISE));
+        }
+    }
+
+    int last() {
+        return last;
+    }
+
+    /** Two frames between which an object is not drawn. */
+    private record Gap(ObjectTracker.Found found, int from, int to, double gain) {}
+
+    /**
+     * Has objects drawn where that gains most.
+     *
+     * @return the number of masks, at most as many as allowed
+     */
+    int fill(List<ObjectTracker.Found> objects, ObjectTracker follower, int allowed) {
+        List<Gap> gaps = new ArrayList<>();
+        objects.forEach(found -> gap(found, first, last).ifPresent(gaps::add));
+        int drawn = 0;
+        for (; drawn < allowed && !gaps.isEmpty(); drawn++) {
+            gaps.sort(Comparator.comparingDouble(
+                    (Gap gap) -> -gap.gain() * Math.pow(gap.found().score(), RANK)));
+            Gap gap = gaps.remove(0);
+            int middle = (gap.from() + gap.to()) / 2;
+            TrackedObject object = gap.found().object();
+            follower.drawBetween(object, middle, ends(object, gap.from(), gap.to()));
+            gap(gap.found(), gap.from(), middle).ifPresent(gaps::add);
+            gap(gap.found(), middle, gap.to()).ifPresent(gaps::add);
+        }
+        return drawn;
+    }
+
+    private static List<SamMask> ends(TrackedObject object, int from, int to) {
+        return Stream.concat(object.at(from).stream(), object.at(to).stream()).toList();
+    }
+
+    private Optional<Gap> gap(ObjectTracker.Found found, int from, int to) {
+        List<SamMask> ends = ends(found.object(), from, to);
+        if (to - from < 2 || ends.isEmpty()) {
+            return Optional.empty();
+        }
+        int middle = (from + to) / 2;
+        double agreement = ends.size() == 1
+                ? 0
+                : warp(ends.get(0), middle).mask().iou(warp(ends.get(1), middle).mask());
+        double gain = (to - from - 1) * (1 - agreement);
+        return gain < LEAST_GAIN ? Optional.empty() : Optional.of(new Gap(found, from, to, gain));
+    }
+
+    /** The evidence of an object in a frame: its mask there, or else the next one at each side, and its track. */
+    MaskVote.Claim claim(TrackedObject object, int frame) {
+        NavigableMap<Integer, SamMask> masks = object.between(first, last);
+        List<SamMask> nearest = Stream.of(masks.floorEntry(frame), masks.ceilingEntry(frame))
+                .filter(Objects::nonNull)
+                .map(Map.Entry::getValue)
+                .filter(SamMask::isSeen)
+                .distinct()
+                .toList();
+        boolean agreeing = !masks.containsKey(frame)
+                && nearest.stream()
+                        .anyMatch(drawn -> object.prompt()
+                                .whole(drawn.frame())
+                                .filter(mask -> mask.iou(drawn.mask()) >= AGREEING)
+                                .isPresent());
+        return new MaskVote.Claim(
+                nearest.stream().map(drawn -> warp(drawn, frame)).toList(),
+                agreeing ? object.prompt().whole(frame) : Optional.empty());
+    }
+
+    private WarpedMask warp(SamMask drawn, int frame) {
+        return new WarpedMask(drawn, way(frame, drawn.frame()), 1f / (1 + Math.abs(frame - drawn.frame())));
+    }
+
+    private Correspondence way(int from, int to) {
+        if (from == to) {
+            return Correspondence.staying();
+        }
+        int next = from + Integer.signum(to - from);
+        Correspondence step = next > from ? forward.get(from - first) : backward.get(next - first);
+        if (next == to) {
+            return step;
+        }
+        Correspondence rest = way(next, to);
+        return ways.computeIfAbsent(List.of(from, to), key -> step.then(rest));
+    }
+}

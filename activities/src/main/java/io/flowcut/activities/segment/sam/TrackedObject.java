@@ -1,0 +1,67 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.objects.Rle;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** An object that SAM follows through a shot. Thread-safe. */
+final class TrackedObject {
+    private final PromptTrack prompt;
+    private final SamMask seed;
+    private final NavigableMap<Integer, SamMask> masks = new ConcurrentSkipListMap<>();
+
+    /** @param seed the mask that says which object it is */
+    TrackedObject(PromptTrack prompt, SamMask seed) {
+        this.prompt = prompt;
+        this.seed = seed;
+        add(seed);
+    }
+
+    PromptTrack prompt() {
+        return prompt;
+    }
+
+    SamMask seed() {
+        return seed;
+    }
+
+    /** Takes an answer, also one that does not see the object. */
+    void add(SamMask drawn) {
+        masks.put(drawn.frame(), drawn);
+    }
+
+    /** Its mask in a frame where SAM saw it. */
+    Optional<SamMask> at(int frame) {
+        return Optional.ofNullable(masks.get(frame)).filter(SamMask::isSeen);
+    }
+
+    /** The answers from one frame to another, both included. */
+    NavigableMap<Integer, SamMask> between(int first, int last) {
+        return masks.subMap(first, true, last, true);
+    }
+
+    /** All masks that show it. */
+    List<SamMask> seen() {
+        return masks.values().stream().filter(SamMask::isSeen).toList();
+    }
+
+    /** Whether others have most of it, as a man has his arm. */
+    boolean isPartOf(List<TrackedObject> others) {
+        return seen().stream()
+                        .mapToDouble(drawn -> taken(drawn, others))
+                        .average()
+                        .orElse(0)
+                > 0.5;
+    }
+
+    /** The share that objects have of a mask, which is not empty. */
+    static double taken(SamMask drawn, List<TrackedObject> objects) {
+        return objects.stream()
+                        .flatMap(object -> object.at(drawn.frame()).stream())
+                        .mapToLong(other -> Rle.intersection(other.mask(), drawn.mask()))
+                        .sum()
+                / (double) drawn.mask().area();
+    }
+}

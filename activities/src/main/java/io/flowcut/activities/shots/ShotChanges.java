@@ -1,0 +1,125 @@
+package io.flowcut.activities.shots;
+
+import io.flowcut.activities.flow.FlowPair;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Finds hard cuts. A frame begins a shot where the flow cannot explain it: the colours of its tokens differ from those that
+ * the flow leads from, by much and by far more than between the frames around. A flash is no cut: soon after it the image
+ * is what it was before. Neither is a fade, whose frames differ little.
+ */
+public final class ShotChanges {
+    /** Mean difference of colours, in units of Lab, that a cut makes at least. */
+    private static final double CUT = 9;
+    /** How many times the difference between the frames around it a cut makes. */
+    private static final double AGAINST_OTHERS = 2.5;
+    /** Frames to each side that are looked at. */
+    private static final int REACH = 3;
+
+    /** From each of the last frames to the next one, at its number modulo the length. */
+    private final double[] differences = new double[4 * REACH];
+
+    private final List<Integer> shots = new ArrayList<>(List.of(0));
+    /** Frames that begin a shot as far as the images tell. */
+    private final Deque<Integer> candidates = new ArrayDeque<>();
+
+    private final Deque<FrameTokens> window = new ArrayDeque<>();
+    private FlowPair last = FlowPair.NONE;
+    private int frames;
+
+    /** Takes the next frame. */
+    public void add(FlowPair flow, FrameTokens tokens) {
+        if (frames > 0) {
+            differences[(frames - 1) % differences.length] = difference(window.getLast(), tokens, last);
+        }
+        last = flow;
+        frames++;
+        window.addLast(tokens);
+        if (window.size() > 2 * REACH) {
+            window.removeFirst();
+        }
+        look(frames - REACH);
+        confirm(frames - REACH);
+    }
+
+    private double after(int frame) {
+        return differences[frame % differences.length];
+    }
+
+    /** Decides on the candidates before a frame, all around which the differences are known. */
+    private void confirm(int before) {
+        while (!candidates.isEmpty() && candidates.getFirst() < before) {
+            int frame = candidates.removeFirst();
+            if (after(frame - 1) > AGAINST_OTHERS * around(frame - 1)) {
+                shots.add(frame);
+            }
+        }
+    }
+
+    /** Looks at a frame when the window has those behind it. */
+    private void look(int frame) {
+        if (frame < 1 || after(frame - 1) < CUT) {
+            return;
+        }
+        FrameTokens[] around = window.toArray(FrameTokens[]::new);
+        int middle = around.length - (frames - frame);
+        for (int before = Math.max(0, middle - REACH); before < middle; before++) {
+            for (int after = middle; after < around.length; after++) {
+                if (difference(around[before], around[after], FlowPair.NONE) < CUT) {
+                    return;
+                }
+            }
+        }
+        candidates.add(frame);
+    }
+
+    /** The first frame of each shot; to be called once, after the last frame. */
+    public List<Integer> finish() {
+        for (int frame = Math.max(1, frames - REACH + 1); frame < frames; frame++) {
+            look(frame);
+        }
+        confirm(frames);
+        return shots;
+    }
+
+    /** The usual difference around one; other cuts nearby may be among them, and so the lower half counts. */
+    private double around(int index) {
+        int from = Math.max(0, index - REACH);
+        int to = Math.min(frames - 1, index + REACH + 1);
+        double[] others = new double[to - from - 1];
+        for (int i = from, out = 0; i < to; i++) {
+            if (i != index) {
+                others[out++] = after(i);
+            }
+        }
+        Arrays.sort(others);
+        return others.length == 0 ? 0 : others[(others.length - 1) / 2];
+    }
+
+    /** Mean distance of the colours of tokens and of those that the flow leads to. */
+    private static double difference(FrameTokens from, FrameTokens to, FlowPair flow) {
+        double sum = 0;
+        int tokens = from.rows() * from.columns();
+        for (int i = 0; i < tokens; i++) {
+            int there = i;
+            if (flow.forward().isPresent()) {
+                int[] target = from.target(i, flow.forward().get());
+                int row = Math.max(0, Math.min(from.rows() - 1, target[0]));
+                there = row * from.columns() + Math.max(0, Math.min(from.columns() - 1, target[1]));
+            }
+            int a = FrameTokens.CHANNELS * i;
+            int b = FrameTokens.CHANNELS * there;
+            double square = 0;
+            for (int k = 0; k < 3; k++) {
+                double difference = from.colours()[a + k] - to.colours()[b + k];
+                square += difference * difference;
+            }
+            sum += Math.sqrt(square);
+        }
+        return sum / tokens;
+    }
+}

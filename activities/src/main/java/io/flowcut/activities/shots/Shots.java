@@ -1,0 +1,60 @@
+package io.flowcut.activities.shots;
+
+import io.flowcut.activities.base.step.Records;
+import io.flowcut.activities.base.step.SharedTime;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.RecordStore;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.workflows.video.StepStats;
+import java.nio.ByteBuffer;
+import java.nio.IntBuffer;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The shots of a video, under their key in a store. No track reaches over a cut, whichever proposer found its objects. */
+public record Shots(RecordStore store, StepKey key) {
+    /** The name of the step that looks at a whole video, in statistics. */
+    public static final String STEP = "objects";
+
+    private static final int VERSION = 19;
+
+    /** @param flow key of the flow of the whole video */
+    public static StepKey key(StepKey flow) {
+        return StepKey.of("shots", VERSION).input(flow.hex());
+    }
+
+    /** Finds and stores them, unless they are stored. */
+    public StepStats find(List<StoredChunk> chunks, StepProgress progress) {
+        int frames = chunks.get(chunks.size() - 1).frames().end();
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            if (store.has(key.hex())) {
+                return new StepStats(STEP, 0, frames, time.seconds());
+            }
+            ShotChanges changes = new ShotChanges();
+            StepProgress searched = progress.counting("frames searched for cuts", frames);
+            try (VideoRecords records = new VideoRecords(store, chunks, 0)) {
+                for (int t = 0; t < frames; t++) {
+                    changes.add(records.flow(), records.tokens());
+                    searched.finished(t + 1);
+                }
+            }
+            List<Integer> shots = changes.finish();
+            ByteBuffer starts = ByteBuffer.allocate(Integer.BYTES * shots.size());
+            shots.forEach(starts::putInt);
+            store.write(key.hex(), out -> Records.append(out, starts.array()));
+            return new StepStats(STEP, frames, 0, time.seconds());
+        }
+    }
+
+    /**
+     * The first frame of each shot.
+     *
+     * @throws io.flowcut.workflows.error.FlowCutException of type LostArtifact when they are gone
+     */
+    public List<Integer> starts() {
+        try (Records records = Records.open(store, key)) {
+            IntBuffer starts = ByteBuffer.wrap(records.next()).asIntBuffer();
+            return IntStream.range(0, starts.limit()).mapToObj(starts::get).toList();
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.flowcut.activities.track;
+
+import io.flowcut.activities.flow.CameraMotion.Homography;
+import io.flowcut.activities.flow.CoarseFlow.Motion;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.Identity;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackClass;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.objects.TrackSheet;
+import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.config.Plan;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks objects that are known in key frames only. {@link TrackBuilder} takes the key frames of a shot as a video of their own, with the flow
+ * of the frames between them chained. {@link MaskInterpolation} then fills those frames.
+ */
+final class KeyFrameTracking {
+    /** The score that a track needs in one frame. Weaker objects continue tracks, in both directions of time (after ByteTrack). */
+    private static final double CONFIDENT = 0.5;
+
+    /** Share of a mask that better detections of its class must cover for it to be a duplicate. */
+    private static final double COVERED = 0.6;
+
+    /** IoU above which detections of different classes are one object. */
+    private static final double SAME_OBJECT = 0.7;
+
+    private final MatchingConfig config;
+    private final MaskSpill spill;
+    private final TrackBuilder builder;
+    private final boolean prompts;
+
+    /** The objects whose identities the user gave, which need no matching. */
+    private final TrackSheet given;
+
+    private final IntStream.Builder keys = IntStream.builder();
+
+    /** The key frames, by their indices, in which only some objects were looked for. */
+    private final BitSet partial = new BitSet();
+
+    /** The last key frame, which waits for its motion to the next one. */
+    private @Nullable FrameObjects waiting;
+
+    /** The flow from it back to the key frame before. */
+    private Optional<FlowField> back = Optional.empty();
+
+    /** The motion of the frames since then, itself first. */
+    private final List<Motion> since = new ArrayList<>();
+
+    private int frames;
+    private int tracked;
+
+    KeyFrameTracking(MatchingConfig config, Plan.Traits traits, MaskSpill spill) {
+        this.config = config;
+        this.spill = spill;
+        builder = new TrackBuilder(config, traits, spill);
+        prompts = traits.output() == Plan.Output.PROMPTS;
+        given = new TrackSheet(spill);
+    }
+
+    /**
+     * Takes the next frame of the shot.
+     *
+     * @param objects empty unless it is a key frame; masks may overlap
+     */
+    void add(Optional<FrameObjects> objects, Motion motion) {
+        if (objects.isPresent()) {
+            track();
+            List<Optional<FlowField>> steps =
+                    new ArrayList<>(List.of(motion.flow().backward()));
+            for (int i = since.size() - 1; i > 0; i--) {
+                steps.add(since.get(i).flow().backward());
+            }
+            back = FlowPath.chain(steps);
+            waiting = objects.get();
+            since.clear();
+            keys.add(frames);
+            partial.set(tracked, waiting.partial());
+        }
+        since.add(motion);
+        frames++;
+    }
+
+    private void track() {
+        if (waiting != null) {
+            Homography camera =
+                    since.stream().map(Motion::camera).reduce(Homography.IDENTITY, (first, next) -> next.after(first));
+            Optional<FlowField> forward = FlowPath.chain(
+                    since.stream().map(motion -> motion.flow().forward()).toList());
+            List<FrameObject> open = new ArrayList<>();
+            for (FrameObject object : prompts ? waiting.objects() : distinct(waiting.objects())) {
+                if (Identity.isGiven(object.identity())) {
+                    String name = object.category();
+                    given.add(
+                            Objects.requireNonNull(object.identity()).number(),
+                            name == null ? null : new TrackClass(name, null),
+                            new TrackMask(tracked, object.mask(), object.score()));
+                } else {
+                    open.add(object);
+                }
+            }
+            builder.add(
+                    new FrameObjects(tracked++, waiting.width(), waiting.height(), open),
+                    new Motion(new FlowPair(forward, back), camera));
+        }
+    }
+
+    /** Leaves out second detections of an object, and those of a part or a group of objects. */
+    private static List<FrameObject> distinct(List<FrameObject> objects) {
+        List<FrameObject> kept = new ArrayList<>();
+        objects.stream()
+                .sorted(Comparator.comparingDouble(FrameObject::score).reversed())
+                .forEachOrdered(one -> {
+                    long covered = 0;
+                    for (FrameObject better : kept) {
+                        if (Objects.equals(one.category(), better.category())
+                                || one.mask().iou(better.mask()) > SAME_OBJECT) {
+                            covered += Rle.intersection(one.mask(), better.mask());
+                        }
+                    }
+                    if (covered < COVERED * one.mask().area()) {
+                        kept.add(one);
+                    }
+                });
+        return kept;
+    }
+
+    /**
+     * The tracks of the shot with masks in all frames; to be called once. No pixel is in two tracks. Those with given identities come first,
+     * under their numbers, and then the best of the others.
+     *
+     * @param motions gives the motion of the shot's frames once more
+     */
+    List<Track> finish(Supplier<Motion> motions) {
+        track();
+        List<Track> tracks = new ArrayList<>(given.tracks());
+        int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
+        for (Track track : builder.finish()) {
+            if (prompts || track.masks().stream().anyMatch(mask -> mask.score() >= CONFIDENT)) {
+                tracks.add(track.numbered(++last));
+            }
+        }
+        // Prompts say themselves where an object is hidden.
+        return new MaskInterpolation(keys.build().toArray(), partial, frames, prompts ? 1 : config.maxGap(), spill)
+                .process(tracks, motions);
+    }
+
+    boolean isGiven(Track track) {
+        return given.has(track.id());
+    }
+}

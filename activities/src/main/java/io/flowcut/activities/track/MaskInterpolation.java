@@ -1,0 +1,224 @@
+package io.flowcut.activities.track;
+
+import io.flowcut.activities.flow.CoarseFlow.Motion;
+import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Gives the tracks of key frames their masks in all frames of a shot.
+ *
+ * <ul>
+ *   <li>Between two key frames, an object's box follows the flow from both of them, and its shape blends from one mask to the other.
+ *   <li>Where it was missed in a few key frames, it moves in a straight line, behind all that was detected.
+ *   <li>Where a track begins or ends, flow carries it half of the way to the next key frame.
+ * </ul>
+ *
+ * Where masks overlap, the smaller one is in front: it is a rider, a bag, or the visible part of someone behind.
+ */
+final class MaskInterpolation {
+    /** Share of a mask that must remain beside those in front of it. */
+    private static final double LEAST_VISIBLE = 0.3;
+
+    private final int[] keys;
+    private final BitSet partial;
+    private final int frames;
+    private final int maxGap;
+    private final MaskSpill spill;
+
+    /** A track, and the masks that it has got so far. */
+    private record Filling(Track track, MaskSpill.Builder masks) {}
+
+    /** @param missed whether it was not detected in the key frames nearby */
+    private record Claim(Filling owner, Rle mask, double score, boolean missed) {}
+
+    /**
+     * @param keys the key frames, ascending
+     * @param partial the indices of those that do not count as a step, since only some objects were looked for
+     * @param maxGap the longest step from key frame to key frame that is filled
+     */
+    MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap, MaskSpill spill) {
+        this.keys = keys;
+        this.partial = partial;
+        this.frames = frames;
+        this.maxGap = maxGap;
+        this.spill = spill;
+    }
+
+    /**
+     * @param tracks whose frames are indices of key frames
+     * @param motions is asked once for each frame of the shot, in order
+     */
+    List<Track> process(List<Track> tracks, Supplier<Motion> motions) {
+        List<Filling> all = tracks.stream()
+                .map(track -> new Filling(track, spill.builder()))
+                .toList();
+        Deque<Filling> coming = all.stream()
+                .sorted(Comparator.comparingInt(one -> one.track().span().first()))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        List<Filling> active = new ArrayList<>();
+        Motion last = motions.get();
+        for (int key = -1; key < keys.length; key++) {
+            int next = key + 1;
+            List<Motion> motion = new ArrayList<>(List.of(last));
+            while (motion.size() <= Math.min(start(next), frames - 1) - start(key)) {
+                last = motions.get();
+                motion.add(last);
+            }
+            while (!coming.isEmpty() && coming.getFirst().track().span().first() <= next) {
+                active.add(coming.removeFirst());
+            }
+            new Interval(key, motion).fill(active);
+            active.removeIf(one -> one.track().span().end() <= next);
+        }
+        List<Track> filled = new ArrayList<>();
+        for (Filling one : all) {
+            List<TrackMask> masks = one.masks().build();
+            if (!masks.isEmpty()) {
+                filled.add(new Track(
+                        one.track().id(),
+                        one.track().score(),
+                        masks,
+                        one.track().named()));
+            }
+        }
+        return filled;
+    }
+
+    private int steps(TrackMask before, TrackMask after) {
+        return after.frame()
+                - before.frame()
+                - partial.get(before.frame() + 1, after.frame()).cardinality();
+    }
+
+    /** The frame at which an interval begins. One lies before the first key frame, and the last one ends with the shot. */
+    private int start(int key) {
+        return key < 0 ? 0 : key < keys.length ? keys[key] : frames;
+    }
+
+    /** The frames from a key frame to before the next one. */
+    private final class Interval {
+        private final int key;
+        private final int first;
+        private final int length;
+
+        /** Of its frames, and of the next key frame. */
+        private final List<Motion> motion;
+
+        private final List<List<Claim>> claims;
+
+        /** The flow from a frame to the key frames on both sides. */
+        private final Map<Integer, FlowPair> toKeyFrames = new HashMap<>();
+
+        Interval(int key, List<Motion> motion) {
+            this.key = key;
+            this.motion = motion;
+            first = start(key);
+            length = start(key + 1) - first;
+            claims = Stream.<List<Claim>>generate(ArrayList::new).limit(length).toList();
+        }
+
+        void fill(List<Filling> tracks) {
+            tracks.forEach(this::claim);
+            for (int step = 0; step < length; step++) {
+                settle(first + step, claims.get(step));
+            }
+        }
+
+        private void claim(Filling owner) {
+            List<TrackMask> seen = owner.track().masks();
+            int index = TrackMask.before(seen, key + 1);
+            TrackMask before = index > 0 ? seen.get(index - 1) : null;
+            TrackMask after = index < seen.size() ? seen.get(index) : null;
+            if (before != null && after != null && steps(before, after) <= maxGap) {
+                blend(owner, before, after);
+                return;
+            }
+            if (before != null && before.frame() == key) {
+                carry(owner, before, true, 0, key + 1 < keys.length ? length / 2 + 1 : length);
+            }
+            if (after != null && after.frame() == key + 1) {
+                carry(owner, after, false, key < 0 ? 0 : length - (length - 1) / 2, length);
+            }
+        }
+
+        private void carry(Filling owner, TrackMask seen, boolean forward, int from, int to) {
+            Rle whole = seen.mask();
+            BoxedMask mask = BoxedMask.of(whole);
+            double[][] path = FlowPath.of(mask, motion, whole.width(), forward);
+            for (int step = from; step < to; step++) {
+                Rle moved = mask.moved(path[step][0], path[step][1]).inFrame(whole.width(), whole.height());
+                claims.get(step).add(new Claim(owner, moved, seen.score(), false));
+            }
+        }
+
+        private FlowPair chained(int step) {
+            return new FlowPair(
+                    FlowPath.chain(IntStream.range(step, length)
+                            .mapToObj(i -> motion.get(i).flow().forward())
+                            .toList()),
+                    FlowPath.chain(IntStream.range(0, step)
+                            .mapToObj(i -> motion.get(step - i).flow().backward())
+                            .toList()));
+        }
+
+        private void blend(Filling owner, TrackMask before, TrackMask after) {
+            int firstBlended = before.frame() == key ? 1 : 0;
+            if (firstBlended == 1) {
+                claims.get(0).add(new Claim(owner, before.mask(), before.score(), false));
+            }
+            if (firstBlended == length) {
+                return;
+            }
+            int width = before.mask().width();
+            MaskBlend blend = new MaskBlend(before.mask(), after.mask());
+            boolean straight = after.frame() - before.frame() > 1;
+
+            double[][] forward = straight ? new double[length + 1][2] : FlowPath.of(blend.from(), motion, width, true);
+            double[][] backward = straight ? forward : FlowPath.of(blend.to(), motion, width, false);
+
+            for (int step = firstBlended; step < length; step++) {
+                double share =
+                        (double) (first + step - keys[before.frame()]) / (keys[after.frame()] - keys[before.frame()]);
+
+                double[] offset = {
+                    (1 - share) * forward[step][0] + share * backward[step][0],
+                    (1 - share) * forward[step][1] + share * backward[step][1]
+                };
+                Rle mask = blend.at(
+                        share, offset, straight ? FlowPair.NONE : toKeyFrames.computeIfAbsent(step, this::chained));
+                claims.get(step)
+                        .add(new Claim(owner, mask, Math.min(before.score(), after.score()), steps(before, after) > 1));
+            }
+        }
+    }
+
+    /** Gives each pixel of a frame to one track. A mask that is mostly hidden is left out. */
+    private static void settle(int frame, List<Claim> claims) {
+        claims.sort(Comparator.comparing(Claim::missed)
+                .thenComparingLong(claim -> claim.mask().area()));
+        Rle taken = null;
+        for (Claim claim : claims) {
+            Rle visible = taken == null ? claim.mask() : claim.mask().without(taken);
+            if (visible.area() > LEAST_VISIBLE * claim.mask().area()) {
+                claim.owner().masks().add(new TrackMask(frame, visible, claim.score()));
+                taken = taken == null ? visible : Rle.merge(List.of(taken, visible), false);
+            }
+        }
+    }
+}

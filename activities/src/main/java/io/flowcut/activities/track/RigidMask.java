@@ -1,0 +1,130 @@
+package io.flowcut.activities.track;
+
+import io.flowcut.activities.flow.BilinearSampler;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.workflows.video.Box;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.DoubleStream;
+
+/**
+ * A detection that moves as a whole. It keeps its own pixels, since an object may be smaller than a cell of the flow. Key frames are far apart,
+ * so flow is followed in both directions of time, and the appearance decides among neighbours.
+ */
+final class RigidMask implements Footprint {
+    /** Higher, it separates neighbours better, and loses objects whose light changes. */
+    private static final double APPEARANCE_POWER = 3;
+
+    /** Detectors waver between such classes as car and truck, so another class only lowers the likeness. */
+    private static final double OTHER_CLASS = 0.5;
+
+    /** Share of a box that is added on each side when boxes are compared (Yang et al. 2023, buffered IoU). */
+    private static final double MARGIN = 0.3;
+
+    /** The flow does not see an object whose sides are shorter than this share of the frame's longer side. */
+    private static final double TINY = 0.02;
+
+    /** Places in a box at which the flow is read. */
+    private static final double SAMPLES = 256;
+
+    private final FrameObject object;
+    private final BoxedMask mask;
+
+    /** Where it was expected one frame earlier. */
+    private final BoxedMask earlier;
+
+    /** Cells of the flow for each pixel. */
+    private final double scale;
+
+    private RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double scale) {
+        this.object = object;
+        this.mask = mask;
+        this.earlier = earlier;
+        this.scale = scale;
+    }
+
+    /** @param back flow to the frame before */
+    static RigidMask of(FrameObject object, int columns, Optional<FlowField> back) {
+        BoxedMask mask = BoxedMask.of(object.mask());
+        double scale = (double) columns / object.mask().width();
+        return new RigidMask(object, mask, moved(mask, back, scale), scale);
+    }
+
+    @Override
+    public RigidMask carry(Optional<FlowField> forward, Optional<FlowField> back) {
+        return new RigidMask(object, moved(mask, forward, scale), mask, scale);
+    }
+
+    private static BoxedMask moved(BoxedMask mask, Optional<FlowField> flow, double scale) {
+        double[] shift = flow.map(field -> shift(mask, field, scale)).orElse(new double[2]);
+        return mask.moved(shift[0], shift[1]);
+    }
+
+    /** The median flow of a mask's pixels, in pixels: x and y. */
+    static double[] shift(BoxedMask mask, FlowField flow, double scale) {
+        Box box = mask.box();
+        int step = (int) Math.ceil(Math.sqrt(box.area() / SAMPLES));
+        BilinearSampler sampler = new BilinearSampler(flow.width(), flow.height());
+        DoubleStream.Builder across = DoubleStream.builder();
+        DoubleStream.Builder down = DoubleStream.builder();
+        for (int y = box.top() + step / 2; y < box.bottom(); y += step) {
+            for (int x = box.left() + step / 2; x < box.right(); x += step) {
+                if (mask.has(x, y)) {
+                    sampler.moveTo((float) ((x + 0.5) * scale - 0.5), (float) ((y + 0.5) * scale - 0.5));
+                    across.add(sampler.value(flow.vectors(), 2, 0) / scale);
+                    down.add(sampler.value(flow.vectors(), 2, 1) / scale);
+                }
+            }
+        }
+        double[] xs = across.build().toArray();
+        return xs.length == 0
+                ? new double[2]
+                : new double[] {Median.of(xs), Median.of(down.build().toArray())};
+    }
+
+    @Override
+    public double likeness(Footprint found) {
+        RigidMask other = (RigidMask) found;
+        double overlap = (overlap(mask, other.mask) + overlap(earlier, other.earlier)) / 2;
+        if (overlap == 0) {
+            return 0;
+        }
+        double similarity =
+                Objects.requireNonNull(object.embedding()).similarity(Objects.requireNonNull(other.object.embedding()));
+        double sameClass = Objects.equals(object.category(), other.object.category()) ? 1 : OTHER_CLASS;
+        return overlap * Math.pow(similarity, APPEARANCE_POWER) * sameClass;
+    }
+
+    /** Whether an object is too small for the flow, in a frame of this size. */
+    static boolean isTiny(BoxedMask mask, int width, int height) {
+        return Math.max(mask.box().width(), mask.box().height()) < TINY * Math.max(width, height);
+    }
+
+    /** Masks tell neighbours apart, and boxes with a margin still meet where the flow has fallen behind. */
+    private double overlap(BoxedMask one, BoxedMask other) {
+        int width = object.mask().width();
+        int height = object.mask().height();
+        if (isTiny(one, width, height) && isTiny(other, width, height)) {
+            // These move by their own length between key frames, so only their distance counts.
+            int margin = (int) Math.ceil(TINY / 2 * Math.max(width, height));
+            return one.box().grown(margin, margin).iou(other.box().grown(margin, margin));
+        }
+        double boxes = one.box().grown(MARGIN).iou(other.box().grown(MARGIN));
+        return boxes == 0 ? 0 : (boxes + one.iou(other)) / 2;
+    }
+
+    @Override
+    public double area() {
+        Box frame = new Box(0, 0, object.mask().width(), object.mask().height());
+        return mask.box().within(frame).area() == 0 ? 0 : object.mask().area() * scale * scale;
+    }
+
+    @Override
+    public double[] centre() {
+        Box box = mask.box();
+        return new double[] {(box.left() + box.width() / 2.0) * scale, (box.top() + box.height() / 2.0) * scale};
+    }
+}

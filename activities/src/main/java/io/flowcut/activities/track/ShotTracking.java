@@ -1,0 +1,145 @@
+package io.flowcut.activities.track;
+
+import io.flowcut.activities.base.step.ChunkedRecords;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.FrameObjectsCodec;
+import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackSheet;
+import io.flowcut.activities.video.View;
+import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.video.FrameRange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Makes the tracks and segments of the shots of a video, one shot after the other. Not thread-safe. */
+final class ShotTracking implements AutoCloseable {
+    private final View view;
+    private final MatchingConfig config;
+    private final Plan.Traits traits;
+    private final MaskSpill spill;
+    private final ChunkedRecords records;
+    private final VideoMotion motions;
+
+    /** Follows behind, for the frames between key frames. */
+    private final VideoMotion motionsAgain;
+
+    private final SegmentBuilder segments;
+    private final List<Track> found = new ArrayList<>();
+
+    /** The tracks whose identities the user gave. They go on from shot to shot. */
+    private final TrackSheet given;
+
+    private int masks;
+
+    /**
+     * @param records the masks of the view's frames; closed with this
+     * @param motions opens the motion of these frames
+     * @param sink receives the segments of masks that are given for all frames, in frames and pixels of the whole video
+     */
+    ShotTracking(
+            View view,
+            MatchingConfig config,
+            Plan.Traits traits,
+            MaskSpill spill,
+            ChunkedRecords records,
+            Supplier<VideoMotion> motions,
+            Consumer<Segment> sink) {
+        this.view = view;
+        this.config = config;
+        this.traits = traits;
+        this.spill = spill;
+        this.records = records;
+        this.motions = motions.get();
+        motionsAgain = motions.get();
+        given = new TrackSheet(spill);
+        segments = new SegmentBuilder(config, segment -> sink.accept(view.inWhole(segment)));
+    }
+
+    /** Takes the next shot. */
+    void process(FrameRange shot, StepProgress progress) {
+        segments.cut();
+        if (traits.keyFrames()) {
+            fromKeyFrames(shot, progress);
+        } else {
+            fromAllFrames(shot, progress)
+                    .forEach(track -> view.inWhole(track, shot.first(), spill).ifPresent(found::add));
+        }
+    }
+
+    /** The tracks of all shots, in frames and pixels of the whole video. The best gets the lowest number that the user has not given. */
+    List<Track> finish() {
+        List<Track> tracks = new ArrayList<>(given.tracks());
+        int id = 0;
+        for (Track track : TrackBuilder.ranked(found)) {
+            do {
+                id++;
+            } while (given.has(id));
+            tracks.add(track.numbered(id));
+        }
+        tracks.sort(Comparator.comparingInt(Track::id));
+        return tracks;
+    }
+
+    private List<Track> fromAllFrames(FrameRange shot, StepProgress progress) {
+        FrameObjectsCodec codec = new FrameObjectsCodec();
+        TrackBuilder builder = new TrackBuilder(config, traits, spill);
+        for (int t = shot.first(); t < shot.end(); t++) {
+            FrameObjects frame = usable(codec.decode(records.next()));
+            segments.add(frame);
+            masks += frame.objects().size() * (int) view.span(frame.frame()).count();
+            builder.add(
+                    new FrameObjects(frame.frame() - shot.first(), frame.width(), frame.height(), frame.objects()),
+                    motions.next());
+            progress.finished(t + 1);
+        }
+        return builder.finish();
+    }
+
+    private void fromKeyFrames(FrameRange shot, StepProgress progress) {
+        KeyFrameCodec codec = new KeyFrameCodec();
+        KeyFrameTracking tracking = new KeyFrameTracking(config, traits, spill);
+        for (int t = shot.first(); t < shot.end(); t++) {
+            tracking.add(codec.decode(records.next()).map(this::usable), motions.next());
+            progress.finished(t + 1);
+        }
+        StepProgress filled = progress.tally("frames filled");
+        List<Track> tracks = tracking.finish(() -> {
+            filled.finished(0);
+            return motionsAgain.next();
+        });
+
+        for (Track track : tracks) {
+            view.inWhole(track, shot.first(), spill).ifPresent(whole -> {
+                if (tracking.isGiven(track)) {
+                    whole.masks().forEach(mask -> given.add(whole.id(), whole.named(), mask));
+                } else {
+                    found.add(whole);
+                }
+            });
+        }
+    }
+
+    private FrameObjects usable(FrameObjects frame) {
+        return view.visible(frame.from(config.minMaskScore()));
+    }
+
+    /** The masks that were given for all frames so far, in frames of the whole video. */
+    int masks() {
+        return masks;
+    }
+
+    @Override
+    public void close() {
+        records.close();
+        motions.close();
+        motionsAgain.close();
+    }
+}

@@ -1,0 +1,294 @@
+package io.flowcut.activities.track;
+
+import io.flowcut.activities.objects.ColourHistogram;
+import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Identity;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackClass;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.workflows.config.ClassNames;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A track in the making: where one object was seen. */
+final class Tracklet {
+    /** Frames around those with both parts of one object in which they are compared as well, at least. */
+    private static final int FEWEST_FRAMES = 3;
+    /** How surely, as a correlation, the one of two ends of an object grows while the other one shrinks. */
+    private static final double LEAST_EXCHANGED = 0.7;
+
+    /** Deviation of their areas in units of that of the object. */
+    private static final double LEAST_CHANGE = 0.05;
+
+    /** Distances of their centres in units of its size. */
+    private static final double NEAREST = 0.5;
+
+    private static final double FARTHEST = 1.5;
+
+    private final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
+
+    /** Of each identity that it has, since when that holds. */
+    private final Set<Integer> identified = new HashSet<>();
+
+    /** The sum of the scores of its masks, by their class. */
+    private final Map<String, Double> votes = new TreeMap<>();
+
+    private boolean whole;
+
+    /** What was seen before the sightings; null while that is nothing. */
+    private @Nullable Settled settled;
+
+    /** The tracklet that it became a part of. */
+    private @Nullable Tracklet joinedTo;
+
+    /** Sightings that nothing can change any more. Their masks may leave memory, and of the rest only sums are needed. */
+    private static final class Settled {
+        private final MaskSpill.Builder masks;
+        private int count;
+        private double scores;
+        private double stabilities;
+
+        Settled(MaskSpill spill) {
+            masks = spill.builder();
+        }
+    }
+
+    void vote(FrameObject mask) {
+        votes.merge(Objects.requireNonNullElse(mask.category(), ClassNames.NONE), mask.score(), Double::sum);
+    }
+
+    /** The class that most of its masks have, with their share as its score; null where that is none. */
+    @Nullable
+    TrackClass named() {
+        double all = votes.values().stream().mapToDouble(Double::doubleValue).sum();
+        return votes.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .filter(best -> !best.getKey().equals(ClassNames.NONE))
+                .map(best -> new TrackClass(best.getKey(), best.getValue() / all))
+                .orElse(null);
+    }
+
+    void identify(Identity identity) {
+        whole |= identity.whole();
+        identified.add(identity.since());
+    }
+
+    /** Whether it may go on with a mask that has none of its identities. */
+    boolean mayBe(@Nullable Identity other) {
+        return other == null || !identified.contains(other.since());
+    }
+
+    void see(Sighting sighting) {
+        sightings.merge(sighting.frame(), sighting, Sighting::with);
+    }
+
+    /**
+     * Whether both may be parts of one object. Parts are seen at the same time, as few
+     * tracklets of a long shot are.
+     */
+    boolean mayShareAnObjectWith(Tracklet other) {
+        return !whole
+                && !other.whole
+                && !(hasSettled() && other.hasSettled())
+                && first() <= other.last()
+                && other.first() <= last();
+    }
+
+    /**
+     * Whether both are parts of one object: beside each other, the one grows by what the other one loses. So do the ends of what
+     * passes behind something, and parts that are found as one from some frame on. Of two objects that pass each other the centres
+     * meet; and what is found again had not become a part of the other one.
+     */
+    boolean isPartOfOneWith(Tracklet other) {
+        int from = Math.max(first(), other.first());
+        int to = Math.min(last(), other.last());
+        int around = Math.max(FEWEST_FRAMES, (to - from) / 2);
+        List<Double> mine = new ArrayList<>();
+        List<Double> others = new ArrayList<>();
+        double both = 0;
+        double nearest = Double.POSITIVE_INFINITY;
+        for (int t = Math.max(from - around, Math.min(first(), other.first()));
+                t <= Math.min(to + around, Math.max(last(), other.last()));
+                t++) {
+            Sighting here = sightings.get(t);
+            Sighting there = other.sightings.get(t);
+            if (isHidden(t) || other.isHidden(t)) {
+                continue;
+            }
+            double area = here == null ? 0 : here.area();
+            double otherArea = there == null ? 0 : there.area();
+            mine.add(area);
+            others.add(otherArea);
+            both = Math.max(both, area + otherArea);
+            if (here != null && there != null) {
+                nearest = Math.min(nearest, Math.hypot(here.x() - there.x(), here.y() - there.y()));
+            }
+        }
+        double lost = Math.sqrt(covariance(mine, mine));
+        double gained = Math.sqrt(covariance(others, others));
+        return covariance(mine, others) < -LEAST_EXCHANGED * lost * gained
+                && Math.min(lost, gained) > Math.max(LEAST_CHANGE * both, Math.max(lost, gained) / 2)
+                && nearest > NEAREST * Math.sqrt(both)
+                && nearest < FARTHEST * Math.sqrt(both);
+    }
+
+    /** Whether it was not found in a frame, but before and after it. */
+    private boolean isHidden(int frame) {
+        return frame > first() && frame < last() && !sightings.containsKey(frame);
+    }
+
+    private static double covariance(List<Double> a, List<Double> b) {
+        double sumA = 0;
+        double sumB = 0;
+        double products = 0;
+        for (int i = 0; i < a.size(); i++) {
+            sumA += a.get(i);
+            sumB += b.get(i);
+            products += a.get(i) * b.get(i);
+        }
+        return (products - sumA * sumB / a.size()) / a.size();
+    }
+
+    /** Takes all that is known of another one, which is used up. At most one of the two has settled. */
+    void join(Tracklet other) {
+        other.joinedTo = this;
+        settled = settled == null ? other.settled : settled;
+        identified.addAll(other.identified);
+        whole |= other.whole;
+        other.votes.forEach((name, vote) -> votes.merge(name, vote, Double::sum));
+        other.sightings.values().forEach(this::see);
+    }
+
+    /** This one, or the one that it has become a part of. */
+    Tracklet current() {
+        return joinedTo == null ? this : joinedTo.current();
+    }
+
+    /** Lets go of the sightings before a frame, but for their masks and scores. */
+    void settle(int before, MaskSpill spill) {
+        Collection<Sighting> old = sightings.headMap(before).values();
+        for (Sighting sighting : old) {
+            settled = settled == null ? new Settled(spill) : settled;
+            settled.masks.add(new TrackMask(sighting.frame(), sighting.mask(), sighting.score()));
+            settled.count++;
+            settled.scores += sighting.score();
+            settled.stabilities += sighting.stability();
+        }
+        old.clear();
+    }
+
+    boolean hasSettled() {
+        return settled != null;
+    }
+
+    /** Those that have not settled, by frame. {@link #first} and {@link #last} speak of these. */
+    NavigableMap<Integer, Sighting> sightings() {
+        return sightings;
+    }
+
+    int seen() {
+        return sightings.size() + (settled == null ? 0 : settled.count);
+    }
+
+    int first() {
+        return sightings.firstKey();
+    }
+
+    int last() {
+        return sightings.lastKey();
+    }
+
+    /**
+     * An estimate of its IoU with the object: the mean score of its masks to a power, times the root of their mean stability. A mask is as stable
+     * as the mask before it predicts it along the flow, so a track that flickers or is seen only for a moment scores low. How long the shot is
+     * does not count.
+     */
+    double score(int power) {
+        double score = settled == null ? 0 : settled.scores / seen();
+        double stability = settled == null ? 0 : settled.stabilities / seen();
+        for (Sighting sighting : sightings.values()) {
+            score += sighting.score() / seen();
+            stability += sighting.stability() / seen();
+        }
+        return Math.min(1, Math.pow(score, power) * Math.sqrt(stability));
+    }
+
+    /** All its masks by frame; it is used up. */
+    List<TrackMask> masks(MaskSpill spill) {
+        settle(Integer.MAX_VALUE, spill);
+        return Objects.requireNonNull(settled).masks.build();
+    }
+
+    /**
+     * An object's mask in one frame.
+     *
+     * @param mask the mask at the size of the frame
+     * @param score quality score of the mask, in [0, 1]
+     * @param stability its IoU with where the track was expected; 0 where a track begins within the shot
+     * @param area cells of the grid that it covers
+     * @param x centre of the mask in cells
+     * @param y centre of the mask in cells
+     */
+    record Sighting(
+            int frame,
+            Rle mask,
+            double score,
+            double stability,
+            ColourHistogram colours,
+            @Nullable Embedding embedding,
+            double area,
+            double x,
+            double y) {
+        /** Counts a cell that stand for its colour when histograms are mixed. */
+        private static final double COUNTS = 256;
+
+        /**
+         * @param found the object's mask
+         * @param cells the same on the grid, not empty
+         */
+        static Sighting of(int frame, FrameObject found, Footprint cells, double stability) {
+            double[] centre = cells.centre();
+            return new Sighting(
+                    frame,
+                    found.mask(),
+                    found.score(),
+                    stability,
+                    found.colours(),
+                    found.embedding(),
+                    cells.area(),
+                    centre[0],
+                    centre[1]);
+        }
+
+        /** Both masks of one frame as one. */
+        Sighting with(Sighting other) {
+            double both = area + other.area;
+            double[] shares = colours.shares();
+            double[] others = other.colours.shares();
+            int[] counts = new int[shares.length];
+            for (int i = 0; i < counts.length; i++) {
+                counts[i] = (int) Math.round(COUNTS * (area * shares[i] + other.area * others[i]));
+            }
+            return new Sighting(
+                    frame,
+                    Rle.merge(List.of(mask, other.mask), false),
+                    Math.max(score, other.score),
+                    Math.max(stability, other.stability),
+                    ColourHistogram.ofCounts(counts),
+                    area >= other.area ? embedding : other.embedding,
+                    both,
+                    (area * x + other.area * other.x) / both,
+                    (area * y + other.area * other.y) / both);
+        }
+    }
+}

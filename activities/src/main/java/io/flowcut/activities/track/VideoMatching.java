@@ -1,0 +1,233 @@
+package io.flowcut.activities.track;
+
+import io.flowcut.activities.base.step.ChunkedRecords;
+import io.flowcut.activities.base.step.SharedTime;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.video.View;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoActivities.MatchingResult;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** The matching step: segments and tracks of one video from the masks of its chunks. */
+public final class VideoMatching {
+    private static final String STEP = "matching";
+    /** To be raised when segments or tracks change for the same masks. */
+    public static final int VERSION = 18;
+
+    /** What is added to the key for each artifact. */
+    private static final String CHUNKS = ".chunks";
+
+    private static final String TRACKS = ".tracks";
+    private static final String SEGMENTS = ".segments";
+
+    private final ArtifactStore store;
+
+    public VideoMatching(ArtifactStore store) {
+        this.store = store;
+    }
+
+    /** How much was found; kept beside the artifacts for when they are reused. */
+    private record Counts(int masks, int tracks, int segments) {}
+
+    private record Found(ArtifactRef chunks, ArtifactRef tracks, ArtifactRef segments, Counts counts) {}
+
+    /**
+     * Where the distinct frames of a video are stored.
+     *
+     * @param kept all that is to be kept with the tracks, so that a run with other settings finds it
+     */
+    public record Sources(List<Chunk> coarseFlow, List<Chunk> masks, Iterable<StepKey> kept) {}
+
+    /** The records of some frames; those of a list are in the order of the video. */
+    public record Chunk(FrameRange frames, StepKey key) {}
+
+    /**
+     * Matches the masks of a video, or finds what an earlier run made of the same ones. Masks are of its view, tracks of
+     * all.
+     *
+     * @param shots the first distinct frame of each shot; no track or segment reaches over it
+     * @param progress is told the finished frames
+     * @throws FlowCutException of type LostArtifact when masks or flow of a chunk are gone
+     */
+    public MatchingResult process(
+            VideoInfo video,
+            Sources sources,
+            List<Integer> shots,
+            MatchingConfig config,
+            Plan.Traits traits,
+            StepProgress progress) {
+        Sha256 masks = new Sha256();
+        sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
+        String key = StepKey.of(STEP, VERSION)
+                .input(masks.hex())
+                .input(video.source().videoId())
+                .config(config)
+                .hex();
+        return stored(video, key, () -> compute(video, sources, shots, config, traits, progress));
+    }
+
+    /**
+     * Makes one set of tracks of what proposers found, or finds what an earlier run made of the same ones.
+     *
+     * @param identity tells apart whatever combines them differently
+     * @param combination gets the tracks of each proposer
+     */
+    public MatchingResult combine(
+            VideoInfo video,
+            List<MatchingResult> parts,
+            List<Integer> shots,
+            MatchingConfig config,
+            String identity,
+            BiFunction<List<List<Track>>, MaskSpill, List<Track>> combination,
+            StepProgress progress) {
+        StepKey key = StepKey.of("combination", VERSION)
+                .input(identity)
+                .input(video.view().digest())
+                .config(config);
+        for (MatchingResult part : parts) {
+            key = key.input(part.tracks()).input(part.chunks());
+        }
+        MatchingResult all = stored(video, key.hex(), () -> {
+            try (MaskSpill spill = MaskSpill.beside(store, progress);
+                    JsonLines segments = new JsonLines(store)) {
+                List<Track> tracks = combination.apply(
+                        parts.stream()
+                                .map(part -> VideoTracks.read(store, part.tracks(), spill))
+                                .toList(),
+                        spill);
+                Counts counts = pair(video, tracks, shots, config, segments, progress);
+                ArtifactRef kept = StoredJson.write(
+                        store,
+                        parts.stream()
+                                .flatMap(part -> Stream.of(part.chunks(), part.tracks(), part.segments()))
+                                .toList());
+                return new Found(kept, JsonLines.store(store, tracks), segments.commit(), counts);
+            }
+        });
+        double seconds =
+                parts.stream().mapToDouble(part -> part.stats().seconds()).sum();
+        return all.with(all.stats().plus(StepStats.timed(STEP, seconds)));
+    }
+
+    private MatchingResult stored(VideoInfo video, String key, Supplier<Found> compute) {
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            Optional<Found> known = find(key);
+            Found found = known.orElseGet(() -> keep(key, compute.get()));
+            int frames = video.view().frames();
+            int reused = known.isPresent() ? frames : 0;
+            return new MatchingResult(
+                    found.chunks(),
+                    found.tracks(),
+                    found.segments(),
+                    found.counts().masks(),
+                    found.counts().tracks(),
+                    found.counts().segments(),
+                    new StepStats(STEP, frames - reused, reused, time.seconds()),
+                    Optional.empty());
+        }
+    }
+
+    private Optional<Found> find(String key) {
+        Optional<ArtifactRef> counts = store.find(key);
+        Optional<ArtifactRef> chunks = store.find(key + CHUNKS);
+        Optional<ArtifactRef> tracks = store.find(key + TRACKS);
+        Optional<ArtifactRef> segments = store.find(key + SEGMENTS);
+        return counts.isPresent() && chunks.isPresent() && tracks.isPresent() && segments.isPresent()
+                ? Optional.of(new Found(
+                        chunks.get(), tracks.get(), segments.get(), StoredJson.read(store, counts.get(), Counts.class)))
+                : Optional.empty();
+    }
+
+    private Found compute(
+            VideoInfo video,
+            Sources sources,
+            List<Integer> shots,
+            MatchingConfig config,
+            Plan.Traits traits,
+            StepProgress progress) {
+        View view = View.of(video, store);
+
+        try (MaskSpill spill = MaskSpill.beside(store, progress);
+                JsonLines writer = new JsonLines(store);
+                ShotTracking tracking = new ShotTracking(
+                        view,
+                        config,
+                        traits,
+                        spill,
+                        records(sources.masks()),
+                        () -> new VideoMotion(records(sources.coarseFlow())),
+                        writer::write)) {
+
+            for (int shot = 0; shot < shots.size(); shot++) {
+                tracking.process(
+                        new FrameRange(shots.get(shot), shot + 1 < shots.size() ? shots.get(shot + 1) : view.frames()),
+                        progress);
+            }
+            List<Track> tracks = tracking.finish();
+            Counts counts = traits.keyFrames()
+                    ? pair(video, tracks, shots, config, writer, progress)
+                    : new Counts(tracking.masks(), tracks.size(), writer.count());
+            // What the tracks were made from is kept as long as they are.
+            StepProgress listed = progress.tally("chunks listed");
+            Iterable<ArtifactRef> stored =
+                    () -> StreamSupport.stream(sources.kept().spliterator(), false)
+                            .flatMap(source -> {
+                                listed.finished(0);
+                                return store.find(source.hex()).stream();
+                            })
+                            .iterator();
+            ArtifactRef kept = StoredJson.write(store, stored);
+            return new Found(kept, JsonLines.store(store, tracks), writer.commit(), counts);
+        }
+    }
+
+    private Found keep(String key, Found made) {
+        store.link(key + CHUNKS, made.chunks());
+        store.link(key + SEGMENTS, made.segments());
+        store.link(key + TRACKS, made.tracks());
+        store.link(key, StoredJson.write(store, made.counts()));
+        return made;
+    }
+
+    /** Writes the segments of finished tracks, where only these have masks in all frames. */
+    private Counts pair(
+            VideoInfo video,
+            List<Track> tracks,
+            List<Integer> shots,
+            MatchingConfig config,
+            JsonLines segments,
+            StepProgress progress) {
+        View view = View.of(video, store);
+        StepProgress written = progress.tally("segments written");
+        VideoTracks all =
+                new VideoTracks(video.source().videoId(), video.frames(), video.width(), video.height(), tracks);
+        int masks =
+                SegmentBuilder.build(all, view, shots.stream().map(view::start).toList(), config, segment -> {
+                    segments.write(segment);
+                    written.finished(0);
+                });
+        return new Counts(masks, tracks.size(), segments.count());
+    }
+
+    private ChunkedRecords records(List<Chunk> chunks) {
+        return new ChunkedRecords(0, store, chunks, Chunk::frames, Chunk::key);
+    }
+}

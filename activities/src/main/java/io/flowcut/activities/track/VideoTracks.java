@@ -1,0 +1,108 @@
+package io.flowcut.activities.track;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.video.View;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.video.Naming;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * All tracks of a video.
+ *
+ * @param videoId the video
+ * @param frames number of frames of the video
+ * @param tracks by id
+ */
+public record VideoTracks(String videoId, int frames, int width, int height, List<Track> tracks) {
+    public VideoTracks {
+        tracks = List.copyOf(tracks);
+    }
+
+    /** The tracks that were found in a video. Those of a long one take space in the scratch folder for as long as they are referred to. */
+    public static VideoTracks read(ArtifactStore store, VideoResult video) {
+        return read(store, video, new MaskSpill(store.spills(), () -> {}));
+    }
+
+    /** The same, for as long as a spill is open. */
+    public static VideoTracks read(ArtifactStore store, VideoResult video, MaskSpill spill) {
+        VideoInfo info = video.info();
+        return new VideoTracks(
+                info.source().videoId(),
+                info.frames(),
+                info.width(),
+                info.height(),
+                read(store, video.tracks(), spill));
+    }
+
+    static List<Track> read(ArtifactStore store, ArtifactRef stored, MaskSpill spill) {
+        List<Track> tracks = new ArrayList<>();
+        try (JsonLines.Reader<Track> reader = open(store, stored, spill)) {
+            reader.forEachRemaining(tracks::add);
+        }
+        return tracks;
+    }
+
+    /** Hands over one track after the other. The list of its masks is not to be kept. */
+    public static void forEach(
+            ArtifactStore store, VideoResult video, StepProgress progress, Consumer<Track> consumer) {
+        forEach(store, video.tracks(), progress, consumer);
+    }
+
+    /** The same of any stored tracks. */
+    public static void forEach(
+            ArtifactStore store, ArtifactRef tracks, StepProgress progress, Consumer<Track> consumer) {
+        try (MaskSpill spill = MaskSpill.beside(store, progress);
+                JsonLines.Reader<Track> reader = open(store, tracks, spill)) {
+            while (reader.hasNext()) {
+                consumer.accept(reader.next());
+                spill.clear();
+            }
+        }
+    }
+
+    private static JsonLines.Reader<Track> open(ArtifactStore store, ArtifactRef stored, MaskSpill spill) {
+        // A full disk or a stop, which the spill may meet, is no fault of the JSON.
+        ObjectReader tracks = Json.COMPACT.readerFor(Track.class).without(DeserializationFeature.WRAP_EXCEPTIONS);
+        return JsonLines.open(store, stored, tracks.withAttribute(MaskSpill.class, spill));
+    }
+
+    /** Stores other tracks for a video, and the training segments that they make. */
+    public static VideoResult replace(
+            ArtifactStore store,
+            VideoResult video,
+            List<Track> tracks,
+            MatchingConfig matching,
+            Optional<Naming> naming) {
+        VideoInfo info = video.info();
+        try (JsonLines segments = new JsonLines(store)) {
+            VideoTracks all =
+                    new VideoTracks(info.source().videoId(), info.frames(), info.width(), info.height(), tracks);
+            int masks = SegmentBuilder.build(all, View.of(info, store), video.shots(), matching, segments::write);
+            int count = segments.count();
+            return new VideoResult(
+                    info,
+                    video.chunks(),
+                    JsonLines.store(store, tracks),
+                    segments.commit(),
+                    masks,
+                    tracks.size(),
+                    count,
+                    video.stats(),
+                    video.shots(),
+                    naming);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.flowcut.activities.training.experiments;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.models.solo.SoloGraph;
+import io.flowcut.activities.models.solo.SoloHead;
+import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
+import io.flowcut.activities.models.trained.ModelDescription;
+import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.training.RoundResult;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What MLflow's clients need beside a trained model: the file MLmodel (JSON, which is YAML as well) with flavours and signature, an example
+ * of the input, and the Python environment that serves it. Only FlowCut runs a Mask2Former, so that has the flavour {@code flowcut} alone.
+ */
+final class MlflowModel {
+    private static final String FILE = "MLmodel";
+    private static final String EXAMPLE = "input_example.json";
+    private static final String REQUIREMENTS = "requirements.txt";
+    private static final String VIRTUALENV = "python_env.yaml";
+    private static final String CONDA = "conda.yaml";
+    private static final String PYTHON = "3.12";
+
+    /** Older releases of ONNX and its runtime lack operators of the graph. */
+    private static final List<String> PACKAGES = List.of("mlflow", "onnx>=1.15", "onnxruntime>=1.17");
+
+    private static final int ANY = -1;
+
+    private final NetworkConfig network;
+    private final RoundResult round;
+    private final List<String> classes;
+
+    /** @param classes those of the dataset */
+    MlflowModel(NetworkConfig network, RoundResult round, List<String> classes) {
+        this.network = network;
+        this.round = round;
+        this.classes = classes;
+    }
+
+    /**
+     * The files by their names.
+     *
+     * @param clip its first frame becomes the example
+     */
+    Map<String, byte[]> files(TrainingClip clip) {
+        Map<String, byte[]> files = new LinkedHashMap<>();
+        files.put(EXAMPLE, example(clip));
+        if (network.onDinov2()) {
+            files.put(REQUIREMENTS, lines(String.join("\n", PACKAGES)));
+            files.put(
+                    VIRTUALENV,
+                    lines("python: '" + PYTHON + "'\nbuild_dependencies: [pip]\ndependencies: [-r " + REQUIREMENTS
+                            + "]"));
+            files.put(
+                    CONDA,
+                    lines("name: flowcut\nchannels: [conda-forge]\ndependencies: [python=" + PYTHON + ", pip, {pip: ["
+                            + String.join(", ", PACKAGES) + "]}]"));
+        }
+        files.put(FILE, lines(mlModel().toPrettyString()));
+        return files;
+    }
+
+    private static byte[] lines(String text) {
+        return (text + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    private ObjectNode mlModel() {
+        ObjectNode model = Json.COMPACT.createObjectNode();
+        model.put("artifact_path", "model");
+        model.putObject("flavors")
+                .putObject("flowcut")
+                .put("description", ModelDescription.FILE)
+                .put("weights", ModelDescription.WEIGHTS)
+                .put("step", round.model().step());
+        model.put(
+                "utc_time_created",
+                LocalDateTime.ofInstant(Instant.ofEpochMilli(round.endedMillis()), ZoneOffset.UTC)
+                        .truncatedTo(ChronoUnit.SECONDS)
+                        .toString()
+                        .replace('T', ' '));
+        ArrayNode inputs = Json.COMPACT.createArrayNode();
+        ArrayNode outputs = Json.COMPACT.createArrayNode();
+        if (network.onDinov2()) {
+            describeGraph(model, inputs, outputs);
+        } else {
+            int stride = network.fineMasks() ? 2 : 4;
+            tensor(inputs, "uint8", ANY, network.height(), network.width(), 3);
+            tensor(outputs, "float32", network.queries()).put("name", "scores");
+            tensor(outputs, "float32", network.queries(), ANY, network.height() / stride, network.width() / stride)
+                    .put("name", "maskLogits");
+        }
+        // The signature's parts are JSON in a text, as MLflow writes them.
+        model.putObject("signature")
+                .put("inputs", inputs.toString())
+                .put("outputs", outputs.toString())
+                .putNull("params");
+        model.putObject("saved_input_example_info")
+                .put("artifact_path", EXAMPLE)
+                .put("type", "ndarray");
+        return model;
+    }
+
+    private void describeGraph(ObjectNode model, ArrayNode inputs, ArrayNode outputs) {
+        ObjectNode flavors = model.withObject("flavors");
+        flavors.putObject("onnx").put("data", ModelDescription.GRAPH);
+        flavors.putObject("python_function")
+                .put("loader_module", "mlflow.onnx")
+                .put("data", ModelDescription.GRAPH)
+                .put("python_version", PYTHON)
+                .putObject("env")
+                .put("virtualenv", VIRTUALENV)
+                .put("conda", CONDA);
+        model.putObject("metadata").set(SoloGraph.CLASSES, Json.COMPACT.valueToTree(classes));
+        int instances = SoloGraph.instances(network);
+        // Without a name, MLflow takes the frames as a plain array.
+        tensor(inputs, "uint8", ANY, ANY, ANY, 3);
+        tensor(outputs, "float32", ANY, instances).put("name", SoloGraph.SCORES);
+        tensor(
+                        outputs,
+                        "float32",
+                        ANY,
+                        instances,
+                        network.height() / SoloHead.STRIDE,
+                        network.width() / SoloHead.STRIDE)
+                .put("name", SoloGraph.MASKS);
+        tensor(outputs, "float32", ANY, instances, classes.size()).put("name", SoloGraph.CLASSES);
+    }
+
+    private static ObjectNode tensor(ArrayNode specs, String type, int... shape) {
+        ObjectNode spec = specs.addObject();
+        spec.put("type", "tensor");
+        ArrayNode sizes = spec.putObject("tensor-spec").put("dtype", type).putArray("shape");
+        for (int size : shape) {
+            sizes.add(size);
+        }
+        return spec;
+    }
+
+    /** Content of the example: the first frame of a clip, (1, H, W, 3). */
+    private static byte[] example(TrainingClip clip) {
+        ArrayNode example = Json.COMPACT.createArrayNode();
+        ArrayNode rows = example.addArray();
+        int at = 0;
+        for (int y = 0; y < clip.height(); y++) {
+            ArrayNode row = rows.addArray();
+            for (int x = 0; x < clip.width(); x++) {
+                ArrayNode pixel = row.addArray();
+                for (int c = 0; c < 3; c++) {
+                    pixel.add(clip.pictures().rgb()[at++] & 0xFF);
+                }
+            }
+        }
+        return Json.bytes(example);
+    }
+}

@@ -1,0 +1,231 @@
+package io.flowcut.activities.training.experiments;
+
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.training.experiments.TrackingServer.WorkflowRun;
+import io.flowcut.activities.training.run.Curve;
+import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
+import io.flowcut.mlflow.TrackingEvent.MetricPoint;
+import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
+import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
+import io.flowcut.mlflow.TrackingEvent.RunEnded;
+import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.RunsLinked;
+import io.flowcut.mlflow.TrackingEvent.Status;
+import io.flowcut.mlflow.TrackingEvent.TagsSet;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.config.Settings.Section;
+import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.training.RoundResult;
+import io.flowcut.workflows.training.RoundState;
+import io.flowcut.workflows.training.TrackingActivities.Stage;
+import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
+import io.flowcut.workflows.training.TrainingData;
+import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.training.TrainingRequest.TrainingState;
+import io.flowcut.workflows.training.Validation;
+import io.flowcut.workflows.upgrade.AddedFields;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What MLflow is to know of a training as far as it is: one run, and in it a nested run for each round. It follows from the
+ * request and the store alone, so that it may be told again and again.
+ */
+final class TrainingEvents {
+    private static final int DIGEST_DIGITS = 12;
+
+    private final TrackingRequest request;
+    private final TrainingRequest training;
+    private final TrainingState state;
+    private final WorkflowRun workflow;
+    private final TrackingServer server;
+    private final ArtifactStore store;
+
+    /** Columns of the dataset, a JSON array; labels of a later round have those of the first. */
+    private final String columns;
+
+    TrainingEvents(
+            TrackingRequest request, WorkflowRun workflow, TrackingServer server, ArtifactStore store, String columns) {
+        this.request = request;
+        this.workflow = workflow;
+        this.server = server;
+        this.store = store;
+        this.columns = columns;
+        training = request.training();
+        state = training.resumeFrom().orElseThrow();
+    }
+
+    /**
+     * Finds the run of this training again: other content under the same name is another run. The workflow's id would not do,
+     * for an application may use one id for many requests.
+     */
+    String key() {
+        return key(training, state.first());
+    }
+
+    static String key(TrainingRequest training, TrainingData data) {
+        return WorkflowIds.training(training) + "-" + data.digest().substring(0, DIGEST_DIGITS);
+    }
+
+    RunStarted started() {
+        Map<String, String> tags = tags(state.first());
+        tags.put("flowcut.workflowId", workflow.id());
+        tags.put("flowcut.workflowRunId", workflow.runId());
+        tags.put("flowcut.namespace", workflow.namespace());
+        Optional<String> page = server.workflowPage(workflow);
+        page.ifPresent(url -> tags.put("flowcut.workflowUrl", url));
+        String name = "`" + workflow.id() + "`";
+        tags.put(
+                "mlflow.note.content",
+                "Training of a video instance segmentation model by FlowCut. Temporal workflow "
+                        + page.map(url -> "[" + name + "](" + url + ")").orElse(name) + ", namespace `"
+                        + workflow.namespace() + "`.");
+        return new RunStarted(server.tracking().experiment(), name(), state.begunMillis(), params(), tags);
+    }
+
+    private String name() {
+        return name(training, state.first());
+    }
+
+    static String name(TrainingRequest training, TrainingData data) {
+        return "train " + training.name() + ": " + data.name() + ", " + data.segments() + " segments";
+    }
+
+    private Map<String, String> tags(TrainingData data) {
+        Map<String, String> tags = new LinkedHashMap<>();
+        tags.put("flowcut.dataset", data.name());
+        tags.put(OutputOutbox.DIGEST_TAG, data.digest());
+        tags.put("flowcut.version", server.version());
+        tags.put("mlflow.source.git.commit", server.gitCommit());
+        tags.put(OutputOutbox.COMMAND_TAG, "flowcut train");
+        tags.put("mlflow.source.type", "JOB");
+        return tags;
+    }
+
+    /** The configuration as the flat parameters of a run: {@code section.key}. */
+    private Map<String, String> params() {
+        Map<String, String> params = new TreeMap<>();
+        for (RecordComponent component : TrainingConfig.class.getRecordComponents()) {
+            Record section = (Record) AddedFields.value(component, training.config());
+            String name = section.getClass().getAnnotation(Section.class).value();
+            for (RecordComponent key : section.getClass().getRecordComponents()) {
+                params.put(name + "." + key.getName(), String.valueOf(AddedFields.value(key, section)));
+            }
+        }
+        return params;
+    }
+
+    /** Everything but the files and the end of a training that has a model. */
+    void append(OutputOutbox outbox) {
+        outbox.append(key(), started());
+        outbox.append(key(), dataset(state.first()));
+        for (RoundResult round : state.finished()) {
+            String key = appendRound(outbox, round.round(), round.data(), round.startedMillis());
+            outbox.append(key, curve(Optional.of(round.curve()), round.last()));
+            outbox.append(key, new RunEnded(Status.FINISHED, round.endedMillis()));
+        }
+        outbox.append(key(), new MetricsLogged(figures()));
+        List<String> atWork = new ArrayList<>();
+        RoundState now = state.round();
+        if (now.round() > state.finished().size()) {
+            String key = appendRound(outbox, now.round(), state.data(), now.startedMillis());
+            outbox.append(key, curve(now.checkpoint(), now.last()));
+            atWork.add(key);
+        }
+        atWork.add(key());
+        if (request.stage() == Stage.FAILED || request.stage() == Stage.KILLED) {
+            RunEnded end = new RunEnded(Status.valueOf(request.stage().name()), System.currentTimeMillis());
+            for (String key : atWork) {
+                outbox.append(key, new TagsSet(Map.of("flowcut.failure", request.cause())));
+                outbox.append(key, end);
+            }
+        }
+    }
+
+    /** Links the run to that of its dataset. */
+    void appendLink(OutputOutbox outbox, FileSystem files) {
+        TrainingData data = state.first();
+        Map<String, String> tags =
+                Map.of(OutputOutbox.COMMAND_TAG, "flowcut assemble", OutputOutbox.DIGEST_TAG, data.digest());
+        OutputOutbox.lastRun(files, Location.of(data.uri()), tags)
+                .ifPresent(run -> outbox.append(key(), new RunsLinked("dataset", List.of(run))));
+    }
+
+    /** Returns the key of the round's run. */
+    private String appendRound(OutputOutbox outbox, int round, TrainingData data, long startedMillis) {
+        String key = key() + "-round-" + round;
+        Map<String, String> tags = tags(data);
+        tags.put("flowcut.round", Integer.toString(round));
+        outbox.append(
+                key,
+                new RunStarted(
+                        server.tracking().experiment(),
+                        name() + ", round " + round,
+                        startedMillis,
+                        params(),
+                        tags,
+                        Optional.of(key())));
+        outbox.append(key, dataset(data));
+        return key;
+    }
+
+    private DatasetLogged dataset(TrainingData data) {
+        String profile =
+                "{\"trainSegments\":" + data.segments() + ",\"valSegments\":" + data.validationSegments() + "}";
+        return new DatasetLogged(data.name(), data.digest(), data.uri(), columns, profile, "training");
+    }
+
+    private MetricsLogged curve(Optional<ArtifactRef> checkpoint, Optional<Validation> last) {
+        List<MetricPoint> metrics = new ArrayList<>();
+        for (Curve.Point point : Curve.of(store, checkpoint, last)) {
+            point.values()
+                    .forEach((name, value) ->
+                            metrics.add(new MetricPoint(name, value, point.timeMillis(), point.step())));
+        }
+        return new MetricsLogged(metrics);
+    }
+
+    /** The figures of every finished round on the run of the training, with the number of the round as step. */
+    private List<MetricPoint> figures() {
+        List<MetricPoint> points = new ArrayList<>();
+        for (RoundResult round : state.finished()) {
+            // As it is kept: a training that is done again from the store says the same.
+            List<Curve.Point> curve = Curve.of(store, Optional.of(round.curve()), round.last());
+            long time = curve.isEmpty()
+                    ? round.endedMillis()
+                    : curve.get(curve.size() - 1).timeMillis();
+            points.add(new MetricPoint("round/steps", round.steps(), time, round.round()));
+            points.add(new MetricPoint("round/setbacks", round.setbacks(), time, round.round()));
+            round.model().validation().ifPresent(figures -> {
+                points.add(new MetricPoint(Curve.AP50, figures.ap50(), time, round.round()));
+                points.add(new MetricPoint(Curve.AP, figures.ap(), time, round.round()));
+            });
+        }
+        return points;
+    }
+
+    /** The best model as a version of the one that the request names. */
+    Optional<ModelRegistered> registration(RoundResult best) {
+        return training.registerAs()
+                .map(name -> new ModelRegistered(
+                        name,
+                        "model",
+                        "Round " + best.round() + " of the training " + name() + ", Temporal workflow `" + workflow.id()
+                                + "`. Use it by `flowcut predict --model models:/" + name + "/VERSION`.",
+                        Curve.AP50,
+                        best.model().validation().map(Validation::ap50),
+                        state.first().validationDigest(),
+                        Map.of(
+                                "flowcut.workflowId", workflow.id(),
+                                "flowcut.datasetDigest", best.data().digest(),
+                                "flowcut.version", server.version())));
+    }
+}

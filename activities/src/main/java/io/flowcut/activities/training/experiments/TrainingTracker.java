@@ -1,0 +1,167 @@
+package io.flowcut.activities.training.experiments;
+
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.models.trained.ClipSource;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.training.experiments.TrackingServer.WorkflowRun;
+import io.flowcut.activities.training.run.DatasetReader;
+import io.flowcut.activities.training.run.TrainingBackend;
+import io.flowcut.mlflow.Pushed;
+import io.flowcut.mlflow.Tracking;
+import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
+import io.flowcut.mlflow.TrackingEvent.RunEnded;
+import io.flowcut.mlflow.TrackingEvent.Status;
+import io.flowcut.mlflow.TrackingException;
+import io.flowcut.workflows.training.RoundResult;
+import io.flowcut.workflows.training.RoundState;
+import io.flowcut.workflows.training.TrackingActivities.Stage;
+import io.flowcut.workflows.training.TrackingActivities.Tracked;
+import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
+import io.flowcut.workflows.training.TrainingData;
+import io.flowcut.workflows.training.TrainingRequest;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps MLflow up to date about a training. Everything that it is to know goes through an outbox each time, and the server
+ * is sent what it does not have. At the end the outbox stays in the output folder ({@code .flowcut/tracking}), so that
+ * {@code flowcut tracking push} can send it later where no server takes it now.
+ */
+public final class TrainingTracker {
+    private static final Logger log = LoggerFactory.getLogger(TrainingTracker.class);
+
+    private final TrackingServer target;
+    private final Tracking tracking;
+    private final DatasetReader datasets;
+    private final TrainingBackend backend;
+    private final ArtifactStore store;
+    private final FileSystem files;
+
+    public TrainingTracker(
+            TrackingServer target,
+            DatasetReader datasets,
+            TrainingBackend backend,
+            ArtifactStore store,
+            FileSystem files) {
+        this.target = target;
+        tracking = target.tracking();
+        this.datasets = datasets;
+        this.backend = backend;
+        this.store = store;
+        this.files = files;
+    }
+
+    /** The run that a training on a dataset has, or will have. */
+    public static LinkedRun run(TrainingRequest training, TrainingData data, String experiment) {
+        return new LinkedRun(TrainingEvents.name(training, data), experiment, TrainingEvents.key(training, data));
+    }
+
+    /** @param alive to be called now and then; throws when the work shall stop */
+    Tracked bringUpToDate(TrackingRequest request, WorkflowRun workflow, Runnable alive) {
+        boolean finished = request.stage() == Stage.FINISHED;
+        if (!tracking.hasServer() && !finished) {
+            return new Tracked(Optional.empty(), Optional.empty());
+        }
+        TrainingRequest training = request.training();
+        String columns =
+                datasets.columns(training.resumeFrom().orElseThrow().first().uri());
+        TrainingEvents events = new TrainingEvents(request, workflow, target, store, columns);
+        Location output = Location.of(training.output());
+        try (WorkFolder work = new WorkFolder();
+                OutputOutbox outbox = new OutputOutbox(files, finished ? output : Location.of(work.path()))) {
+            events.append(outbox);
+            events.appendLink(outbox, files);
+            if (finished) {
+                appendModel(outbox, events, training, alive);
+            } else {
+                appendSamples(
+                        outbox,
+                        events,
+                        work.path(),
+                        training.resumeFrom().orElseThrow().round());
+            }
+            outbox.save();
+            if (!tracking.hasServer()) {
+                return new Tracked(Optional.empty(), Optional.empty());
+            }
+            Pushed pushed = outbox.push(tracking, alive);
+            return new Tracked(
+                    Optional.ofNullable(pushed.pages().get(events.key())),
+                    pushed.warning(trouble -> later(trouble, output, finished)));
+        } catch (TrackingException e) {
+            return new Tracked(Optional.empty(), Optional.of(later(String.valueOf(e.getMessage()), output, finished)));
+        }
+    }
+
+    private static String later(String trouble, Location output, boolean stays) {
+        log.warn("the tracking server is told later: {}", trouble);
+        return stays ? OutputOutbox.later(trouble, output) : "tracking: " + trouble;
+    }
+
+    /** Adds what the model saw at the last validation. */
+    private void appendSamples(OutputOutbox outbox, TrainingEvents events, Path folder, RoundState round) {
+        round.last()
+                .ifPresent(figures -> figures.samples().ifPresent(sheet -> {
+                    String name = "samples/round-" + round.round() + "-step-" + figures.step() + ".png";
+                    Path copy = folder.resolve(sheet.sha256());
+                    store.copy(sheet, copy);
+                    outbox.append(events.key(), new ArtifactLogged(copy.toString(), name));
+                }));
+    }
+
+    /** Adds the files of the output folder, the model among them, and the end of the run. */
+    private void appendModel(OutputOutbox outbox, TrainingEvents events, TrainingRequest training, Runnable alive) {
+        List<RoundResult> rounds = training.resumeFrom().orElseThrow().finished();
+        RoundResult best = rounds.stream()
+                .filter(RoundResult::counts)
+                .reduce((first, second) -> second)
+                .orElseThrow();
+        Location folder = Location.of(training.output());
+        alive.run();
+        if (training.registerAs().isPresent()) {
+            describeModel(training, best, new OutputFolder(files, training.output()));
+        }
+        appendFiles(outbox, events, folder, List.of("config.json", "training.json", "curves", "samples", "model"));
+        events.registration(best).ifPresent(event -> outbox.append(events.key(), event));
+        // The largest files last: what comes after an artifact waits for it.
+        appendFiles(outbox, events, folder, List.of("checkpoints"));
+        long end = rounds.get(rounds.size() - 1).endedMillis();
+        outbox.append(events.key(), new RunEnded(Status.FINISHED, end));
+    }
+
+    /** What MLflow's clients know a model by: MLmodel with its signature, and an example of its input. */
+    private void describeModel(TrainingRequest training, RoundResult best, OutputFolder output) {
+        String dataset = training.resumeFrom().orElseThrow().first().uri();
+        try (ClipSource clips = backend.clips(dataset, training.config())) {
+            new MlflowModel(clips.inference(training.config().network()), best, clips.classes())
+                    .files(clips.clip(0))
+                    .forEach((name, content) -> output.write("model/" + name, content));
+        }
+    }
+
+    private void appendFiles(OutputOutbox outbox, TrainingEvents events, Location folder, List<String> parts) {
+        for (String part : parts) {
+            List<Location> found = new ArrayList<>();
+            files.stat(folder.resolve(part)).ifPresent(entry -> {
+                if (entry.folder()) {
+                    files.walk(entry.location(), file -> found.add(file.location()));
+                } else {
+                    found.add(entry.location());
+                }
+            });
+            found.stream()
+                    .filter(file -> !file.name().startsWith("."))
+                    .map(file -> file.in(folder))
+                    .sorted()
+                    .forEach(path -> outbox.appendFile(events.key(), path));
+        }
+    }
+}

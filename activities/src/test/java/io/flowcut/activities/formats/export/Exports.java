@@ -1,0 +1,15 @@
+package io.flowcut.activities.formats.export;
+
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import java.nio.file.Path;
+
+/** Exports in formats that have no images. */
+public final class Exports {
+    private Exports() {}
+
+    public static long write(ExportFormat format, LabelledDataset dataset, Path target) {
+        return format.write(new Export(dataset, target, 1, reader -> {
+            throw new AssertionError(format + " reads no images");
+        }));
+    }
+}

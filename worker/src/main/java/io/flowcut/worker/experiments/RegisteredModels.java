@@ -1,0 +1,127 @@
+package io.flowcut.worker.experiments;
+
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StorageOptions;
+import io.flowcut.activities.base.storage.TrackedFiles;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.mlflow.ModelVersion;
+import io.flowcut.mlflow.Tracking;
+import io.flowcut.mlflow.TrackingException;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Copies a version from MLflow's registry into the artifact store before a job starts. The job then names that folder, so it
+ * keeps its version when an alias moves, and its workers need no access to the registry.
+ */
+public final class RegisteredModels {
+
+    /** Says which version a folder holds. It is written last, so a folder that has it is complete. */
+    private static final String VERSION_FILE = "flowcut-registry.json";
+
+    private final TrackedFiles s3;
+    private final Tracking tracking;
+
+    /** @param environment variables to take the server and its credentials from */
+    public RegisteredModels(Map<String, String> environment) {
+        s3 = new TrackedFiles(environment);
+        tracking = new Tracking(environment, s3);
+    }
+
+    /** The setting that names a trained model in these settings. */
+    public static String setting(PipelineConfig config) {
+        return config.detector().named() ? "detector.model" : "prediction.model";
+    }
+
+    /**
+     * The version that the settings name now; empty when they name no model of the registry.
+     *
+     * @throws FlowCutException when there is no such version, or the server does not answer
+     */
+    public Optional<ModelVersion> find(PipelineConfig config) {
+        String uri = config.detector().named()
+                ? config.detector().model()
+                : config.prediction().model();
+        try {
+            return uri.startsWith(ModelVersion.SCHEME) ? Optional.of(tracking.findModel(uri)) : Optional.empty();
+        } catch (TrackingException e) {
+            throw failure(uri, e);
+        }
+    }
+
+    /** Like {@link #fetch(ModelVersion, Storage)}, into a store that is not open yet. */
+    public String fetch(ModelVersion model, StorageOptions store) {
+        try (Storage storage = new Storage(store)) {
+            return fetch(model, storage);
+        }
+    }
+
+    /** Brings all files of a version into the store, unless they are there; returns their folder as a value of the {@link #setting}. */
+    public String fetch(ModelVersion model, Storage storage) {
+        FileSystem files = storage.files();
+        Location folder = storage.artifacts().model(key(model));
+        if (files.stat(folder.resolve(VERSION_FILE)).isEmpty()) {
+            try (WorkFolder work = new WorkFolder()) {
+                Location local = Location.of(work.path());
+                for (Location file : download(model, work, files)) {
+                    files.copy(file, folder.resolve(file.in(local)));
+                }
+            }
+            files.write(folder.resolve(VERSION_FILE), out -> out.write(Json.READABLE.writeValueAsBytes(model)));
+        }
+        return folder.toString();
+    }
+
+    /** Readable in run.json, and different for versions of the same name and number on other servers. */
+    private static String key(ModelVersion model) {
+        String identity = String.join("\n", model.uri(), model.files(), Long.toString(model.createdMillis()));
+        String name = (model.name() + "-" + model.version()).replaceAll("[^A-Za-z0-9_-]", "_");
+        return Sha256.of(identity).substring(0, 16) + "-" + name.substring(Math.max(0, name.length() - 100));
+    }
+
+    private List<Location> download(ModelVersion model, WorkFolder work, FileSystem files) {
+        try {
+            if (s3.accepts(model.files())) {
+                s3.download(model.files(), work.path());
+            } else {
+                tracking.download(model, work.path());
+            }
+        } catch (TrackingException e) {
+            throw failure(model.uri(), e);
+        }
+        List<Location> found = new ArrayList<>();
+        files.walk(Location.of(work.path()), entry -> found.add(entry.location()));
+        found.removeIf(file -> file.name().equals(VERSION_FILE));
+        if (found.isEmpty()) {
+            throw new FlowCutException(ErrorType.MISSING_MODEL, model.uri() + ": no files in " + model.files());
+        }
+        return found;
+    }
+
+    private static FlowCutException failure(String uri, TrackingException cause) {
+        ErrorType type = cause.isTemporary() ? ErrorType.TRACKING : ErrorType.MISSING_MODEL;
+        return new FlowCutException(type, uri + ": " + cause.getMessage(), cause);
+    }
+
+    /** The version that a model's folder is a copy of; empty when it did not come from the registry. */
+    static Optional<ModelVersion> versionIn(FileSystem files, Location folder) {
+        Location file = folder.resolve(VERSION_FILE);
+        return files.read(file).map(content -> {
+            try {
+                return Json.COMPACT.readValue(content, ModelVersion.class);
+            } catch (IOException e) {
+                throw FlowCutException.storage(file.toString(), "is damaged; remove its folder", e);
+            }
+        });
+    }
+}

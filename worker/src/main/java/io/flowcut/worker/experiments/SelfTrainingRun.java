@@ -1,0 +1,142 @@
+package io.flowcut.worker.experiments;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.TrackedFiles;
+import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.training.experiments.OutputOutbox;
+import io.flowcut.activities.training.experiments.TrainingTracker;
+import io.flowcut.activities.training.run.DatasetReader;
+import io.flowcut.mlflow.Pushed;
+import io.flowcut.mlflow.Tracking;
+import io.flowcut.mlflow.TrackingEvent;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
+import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
+import io.flowcut.mlflow.TrackingEvent.RunEnded;
+import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.Status;
+import io.flowcut.mlflow.TrackingEvent.TagsSet;
+import io.flowcut.mlflow.TrackingException;
+import io.flowcut.workflows.request.SelfTrainActivities.Stages;
+import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
+import io.flowcut.workflows.request.SelfTrainStage;
+import io.flowcut.workflows.training.TrackingActivities.Stage;
+import io.flowcut.workflows.training.TrackingActivities.Tracked;
+import io.flowcut.workflows.training.TrainingData;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The parent run of a self-training. The stages record their runs as they always do, on workers of any release. The outbox of the parent names
+ * the same runs by their keys and gives them their parent, so it does not matter which outbox reaches the server first.
+ */
+public final class SelfTrainingRun {
+    private final Tracking tracking;
+    private final FileSystem files;
+    private final StagesReached reached;
+    private final Stages stages;
+    private final Location output;
+
+    /** @param environment variables to take the server, its credentials and the experiment from */
+    public SelfTrainingRun(Map<String, String> environment, FileSystem files, StagesReached reached) {
+        tracking = new Tracking(environment, new TrackedFiles(environment));
+        this.files = files;
+        this.reached = reached;
+        stages = reached.stages();
+        output = Location.of(stages.output());
+    }
+
+    /** @param alive called now and then; what it throws ends the sending */
+    public Tracked bringUpToDate(Runnable alive) {
+        try (OutputOutbox outbox = new OutputOutbox(files, output)) {
+            append(outbox);
+            outbox.save();
+            if (!tracking.hasServer()) {
+                return new Tracked(Optional.empty(), Optional.empty());
+            }
+            Pushed pushed = outbox.push(tracking, alive);
+            return new Tracked(
+                    Optional.ofNullable(pushed.pages().get(stages.job())),
+                    pushed.warning(trouble -> OutputOutbox.later(trouble, output)));
+        } catch (TrackingException e) {
+            return new Tracked(
+                    Optional.empty(), Optional.of(OutputOutbox.later(String.valueOf(e.getMessage()), output)));
+        }
+    }
+
+    private void append(OutputOutbox outbox) {
+        String key = stages.job();
+        if (reached.finished().isEmpty()) {
+            Map<String, String> params = new TreeMap<>();
+            stages.settings().forEach((name, value) -> params.put(name, String.valueOf(value)));
+            Map<String, String> tags = Map.of(
+                    OutputOutbox.COMMAND_TAG,
+                    "flowcut self-train",
+                    "mlflow.source.type",
+                    "JOB",
+                    "flowcut.dataset",
+                    stages.name());
+            outbox.append(
+                    key,
+                    new RunStarted(
+                            tracking.experiment(),
+                            "self-train " + stages.name(),
+                            stages.labels().startedMillis(),
+                            params,
+                            tags));
+        } else {
+            nestFinished(outbox, reached.finished().get());
+        }
+        Optional<RunEnded> end = Optional.of(reached.state())
+                .filter(state -> state != Stage.RUNNING)
+                .map(state -> new RunEnded(Status.valueOf(state.name()), System.currentTimeMillis()));
+        if (reached.finished().equals(Optional.of(SelfTrainStage.ASSEMBLE)) && tracking.hasServer()) {
+            // A training shows its curves while it runs, and leaves no outbox if it fails.
+            TrainingData data = new DatasetReader(new LabelFiles(files))
+                    .read(stages.training().dataset());
+            nest(
+                    outbox,
+                    TrainingTracker.run(stages.training(), data, tracking.experiment()),
+                    System.currentTimeMillis(),
+                    end);
+        }
+        reached.changes().ifPresent(counts -> {
+            Map<String, Double> metrics =
+                    Json.COMPACT.convertValue(counts, new TypeReference<Map<String, Double>>() {});
+            outbox.append(key, new MetricsLogged(Evaluation.points("comparison", metrics, outbox.events(key))));
+            outbox.appendFile(key, OutputNames.COMPARISON);
+        });
+        end.ifPresent(ended -> {
+            // An empty cause clears that of an earlier attempt.
+            outbox.append(key, new TagsSet(Map.of("flowcut.failure", reached.cause())));
+            outbox.append(key, ended);
+        });
+    }
+
+    private void nestFinished(OutputOutbox outbox, SelfTrainStage stage) {
+        try (OutputOutbox own = new OutputOutbox(files, output.resolve(stage.folder()))) {
+            own.lastRun(Map.of()).ifPresent(run -> {
+                List<TrackingEvent> events = own.events(run.key());
+                long start = last(RunStarted.class, events).orElseThrow().startMillis();
+                nest(outbox, run, start, last(RunEnded.class, events));
+            });
+        }
+    }
+
+    private static <E> Optional<E> last(Class<E> type, List<TrackingEvent> events) {
+        return events.stream().filter(type::isInstance).map(type::cast).reduce((earlier, later) -> later);
+    }
+
+    /** @param end without one, the push says that the run goes on */
+    private void nest(OutputOutbox outbox, LinkedRun run, long start, Optional<RunEnded> end) {
+        outbox.append(
+                run.key(),
+                new RunStarted(run.experiment(), run.name(), start, Map.of(), Map.of(), Optional.of(stages.job())));
+        end.ifPresent(ended -> outbox.append(run.key(), ended));
+    }
+}

@@ -1,0 +1,93 @@
+package io.flowcut.worker.review;
+
+import io.flowcut.workflows.error.FlowCutException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A task that a thread of its own repeats. It is never interrupted, since that would close the files it works on. */
+final class BackgroundTask implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BackgroundTask.class);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread;
+    private volatile String problem = "";
+
+    /** @param failure what a failure means, such as "the labels cannot be written" */
+    BackgroundTask(String name, String failure, Runnable task) {
+        thread = new Thread(() -> repeat(failure, task), "flowcut-" + name);
+        thread.setDaemon(true);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    private void repeat(String failure, Runnable task) {
+        do {
+            try {
+                task.run();
+                problem = "";
+            } catch (CancellationException e) {
+                return;
+            } catch (RuntimeException | OutOfMemoryError e) {
+                String now = failure + ": " + (e instanceof FlowCutException ? e.getMessage() : e.toString());
+                if (!now.equals(problem)) {
+                    log.warn(now, e);
+                }
+                problem = now;
+            }
+        } while (pause(problem.isEmpty() ? PAUSE : AFTER_FAILURE));
+    }
+
+    private boolean pause(Duration time) {
+        try {
+            return !closed.await(time.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /**
+     * Lets the task wait for a condition.
+     *
+     * @throws CancellationException when this is closed, which ends the task
+     */
+    void await(BooleanSupplier condition) {
+        for (Duration time = Duration.ZERO; pause(time); time = PAUSE) {
+            if (condition.getAsBoolean()) {
+                return;
+            }
+        }
+        throw new CancellationException();
+    }
+
+    /** Ends a long task when this is closed, as {@link #await} does. */
+    void checkOpen() {
+        await(() -> true);
+    }
+
+    /** Why the task failed when it ran last. */
+    Optional<String> problem() {
+        return Optional.of(problem).filter(text -> !text.isEmpty());
+    }
+
+    /** Waits for the task to end. */
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.flowcut.worker.experiments;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.output.Estimate;
+import io.flowcut.mlflow.Outbox;
+import io.flowcut.mlflow.Tracking;
+import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
+import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
+import io.flowcut.mlflow.TrackingEvent.MetricPoint;
+import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
+import io.flowcut.mlflow.TrackingEvent.RunEnded;
+import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.report.RunSummary;
+import io.flowcut.workflows.GpuUse;
+import io.flowcut.workflows.api.LabelResult.Counts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RunTrackingTest {
+    private static final String DIGEST = "0".repeat(64);
+    static final RunSummary SUMMARY = new RunSummary(
+            RunSummary.FORMAT_VERSION,
+            "my videos",
+            "done",
+            "motion",
+            new RunSummary.Versions("0.1.0", "abc", "17", "4.13.0", "1.38.0"),
+            "2026-11-24T00:00:00Z",
+            12.5,
+            3.2,
+            new Counts(2, 0, 40, 60, 3, 70),
+            null,
+            null,
+            null,
+            new RunSummary.Digests(DIGEST, DIGEST, DIGEST, DIGEST),
+            List.of(new RunSummary.Model("flow", "raft-large", DIGEST, "PyTorch", "fp32", false)),
+            List.of(new RunSummary.Step("flow", 40, 0, 3.5)),
+            new GpuUse(3.5, 40, 8),
+            List.of(),
+            List.of(),
+            List.of(),
+            Map.of("ncut", Map.of("tau", 0.2)));
+
+    @TempDir
+    Path out;
+
+    @Test
+    void withoutAServerARunWaitsInTheOutbox() {
+        assertThat(new RunTracking(Map.of()).record(Location.of(out), StorageConfig.DEFAULT, SUMMARY))
+                .isEmpty();
+        Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
+        assertThat(outbox.runs()).hasSize(1);
+        List<Outbox.Entry> events = outbox.pending(outbox.runs().get(0));
+        assertThat(events)
+                .extracting(entry -> (Object) entry.event().getClass())
+                .containsExactly(
+                        RunStarted.class,
+                        DatasetLogged.class,
+                        MetricsLogged.class,
+                        ArtifactLogged.class,
+                        ArtifactLogged.class,
+                        ArtifactLogged.class,
+                        RunEnded.class);
+        assertThat(((RunStarted) events.get(0).event()).params()).containsExactly(Map.entry("ncut.tau", "0.2"));
+        assertThat(((RunStarted) events.get(0).event()).tags())
+                .containsEntry("flowcut.models.flow", "raft-large PyTorch fp32 " + DIGEST);
+        assertThat(((MetricsLogged) events.get(2).event()).points())
+                .contains(new MetricPoint("steps/flow/seconds", 3.5, 1795478412500L, 13));
+    }
+
+    @Test
+    void theEstimateOfAReviewGoesToTheRunOfItsLabelsOnce() {
+        RunTracking tracking = new RunTracking(Map.of());
+        tracking.record(Location.of(out), StorageConfig.DEFAULT, SUMMARY);
+        Estimate estimate = new Estimate("2026-01-02", Estimate.Share.of(9, 10), null);
+        for (int review = 0; review < 2; review++) {
+            assertThat(tracking.record(Location.of(out), StorageConfig.DEFAULT, estimate))
+                    .isEmpty();
+        }
+        Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
+        List<Outbox.Entry> events = outbox.pending(outbox.runs().get(0));
+        assertThat(events).hasSize(8);
+        assertThat(((MetricsLogged) events.get(7).event()).points())
+                .hasSize(4)
+                .anyMatch(point -> point.key().equals("estimate/precision") && point.value() == 0.9);
+    }
+
+    @Test
+    void aServerThatIsDownIsReportedAndLosesNothing() {
+        RunTracking tracking = new RunTracking(Map.of(Tracking.URI_VARIABLE, "http://127.0.0.1:1"));
+        assertThat(tracking.record(Location.of(out), StorageConfig.DEFAULT, SUMMARY)
+                        .orElseThrow())
+                .contains("http://127.0.0.1:1")
+                .contains("flowcut tracking push " + out);
+        Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
+        assertThat(outbox.pending(outbox.runs().get(0))).hasSize(7);
+    }
+
+    @Test
+    void pushingNeedsAServer() {
+        assertThatThrownBy(() -> new RunTracking(Map.of()).push(Location.of(out), StorageConfig.DEFAULT))
+                .isInstanceOf(TrackingException.class)
+                .hasMessageContaining(Tracking.URI_VARIABLE);
+    }
+}
