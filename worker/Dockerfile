@@ -3,7 +3,7 @@
 #   docker build -f worker/Dockerfile --target cpu  -t registry.example.com/flowcut:VERSION .
 #   docker build -f worker/Dockerfile --target cuda -t registry.example.com/flowcut:VERSION-cuda .
 #
-# tools/image builds this file without a daemon. To pin the bases, give them as debian:12-slim@sha256:DIGEST.
+# tools/release/image builds this file without a daemon. To pin the bases, give them as debian:12-slim@sha256:DIGEST.
 #
 # Whatever is fetched lies in a stage that has no sources, or in Maven's cache, so a change of the sources fetches nothing.
 ARG BUILDER=debian:12-slim

@@ -21,7 +21,7 @@ jobs:
       - uses: azure/setup-helm@v4
         with:
           version: v3.22.0
-      - run: git config --global --add safe.directory '*' && tools/release
+      - run: git config --global --add safe.directory '*' && tools/release/release
       - name: The tag names this version
         run: test -f "target/release/flowcut-${GITHUB_REF_NAME#v}-image.tar"
       - name: Publish
@@ -30,7 +30,7 @@ jobs:
           printenv REGISTRY_PASSWORD | helm registry login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}"
           echo '<settings><servers><server><id>flowcut</id><username>${env.MAVEN_USER}</username>
             <password>${env.MAVEN_PASSWORD}</password></server></servers></settings>' >"$RUNNER_TEMP/settings.xml"
-          MAVEN_ARGS="--settings $RUNNER_TEMP/settings.xml" tools/publish "$MAVEN_URL" "$REGISTRY"
+          MAVEN_ARGS="--settings $RUNNER_TEMP/settings.xml" tools/release/publish "$MAVEN_URL" "$REGISTRY"
           gh release create "$GITHUB_REF_NAME" --generate-notes $(find target/release -maxdepth 1 -type f)
         env:
           GH_TOKEN: ${{ github.token }}
@@ -69,7 +69,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: tools/release archive
+      - run: tools/release/release archive
       - run: tar -xzf target/release/flowcut-*.tar.gz && flowcut-*/flowcut demo
       - run: |
           archive=$(echo flowcut-*.tar.gz)

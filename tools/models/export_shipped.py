@@ -5,7 +5,7 @@
     export_shipped.py fusion FILE.onnx    from what train_fusion.py wrote
     export_shipped.py instances MODEL     from the model folder that flowcut train wrote
 
-Needs requirements.txt. tools/own_model.sh trains the networks and calls this.
+Needs requirements.txt. tools/models/own_model.sh trains the networks and calls this.
 """
 
 import argparse

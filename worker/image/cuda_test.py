@@ -1,13 +1,13 @@
 """The image for GPUs on a machine without NVIDIA's driver, where it must work on the CPU.
 
-sudo tools/image build cuda && sudo python3 -m unittest -v worker/image/cuda_test.py
+sudo tools/release/image build cuda && sudo python3 -m unittest -v worker/image/cuda_test.py
 """
 
 import pathlib
 import subprocess
 import unittest
 
-IMAGE = pathlib.Path(__file__).resolve().parents[2] / "tools/image"
+IMAGE = pathlib.Path(__file__).resolve().parents[2] / "tools/release/image"
 
 
 class CudaImageTest(unittest.TestCase):

@@ -1,6 +1,6 @@
 """The image as a pod of the chart has it: how fast it is ready, and that SIGTERM drains it while another goes on.
 
-    sudo tools/release && sudo TEMPORAL_CLI=... python3 -m unittest -v worker/image/image_test.py
+    sudo tools/release/release && sudo TEMPORAL_CLI=... python3 -m unittest -v worker/image/image_test.py
 
 Arguments and configuration are those that the chart renders (helm/test/testdata/commands.json). READY_SECONDS is the bound
 of the start; the figure is printed.

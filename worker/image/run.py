@@ -37,7 +37,7 @@ def configuration(image):
 
 
 def arguments(image, command, environment, binds):
-    """Keywords for subprocess.run or Popen that run a command in an image, which is a folder that `tools/image save` has written.
+    """Keywords for subprocess.run or Popen that run a command in an image, which is a folder that `tools/release/image save` has written.
 
     command: its words; environment: variables besides the image's; binds: folders of this machine by folders of the image.
     """
@@ -53,7 +53,7 @@ def arguments(image, command, environment, binds):
 
 def main():
     options = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    options.add_argument("--image", type=pathlib.Path, required=True, help="what `tools/image save` has written")
+    options.add_argument("--image", type=pathlib.Path, required=True, help="what `tools/release/image save` has written")
     options.add_argument("--cache", type=pathlib.Path, required=True, help="folder that is /cache; the image's user gets it")
     options.add_argument("--bind", action="append", default=[], metavar="OUTER=INNER", help="another folder")
     options.add_argument("--env", action="append", default=[], metavar="NAME[=VALUE]", help="variable to pass on")

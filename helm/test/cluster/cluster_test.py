@@ -1,6 +1,6 @@
 """The chart on a real Kubernetes, by the commands of its README and under the Pod Security Standard `restricted`.
 
-    tools/release && python3 helm/test/cluster/cluster_test.py
+    tools/release/release && python3 helm/test/cluster/cluster_test.py
 
 .ci/containers installs and names what it needs. Where no kubelet can run, the API server alone gets the chart.
 """
@@ -23,7 +23,7 @@ from cluster import Cluster, answers, wait
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
-sys.path.insert(0, str(ROOT / "tools"))
+sys.path.insert(0, str(ROOT / "tools/docs"))
 
 import run_commands  # noqa: E402 (the folder has to be known first)
 

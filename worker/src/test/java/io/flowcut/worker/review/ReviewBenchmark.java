@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Prints the speed of a review that the launcher serves, for tools/benchmarks.py. It needs SAM, and the clips in the property flowcut.data. */
+/** Prints the speed of a review that the launcher serves, for tools/benchmarks/benchmarks.py. It needs SAM, and the clips in the property flowcut.data. */
 @Timeout(1800)
 class ReviewBenchmark {
     private static final int VIDEOS = 100;

@@ -2,14 +2,14 @@
 # Trains the shipped networks from nothing but DINOv2 and public footage. The first pseudo-labels come from motion alone, and no step
 # reads ground truth or the weights in the program. At the end it labels DAVIS-2017 clips with the new weights and prints their J&F.
 #
-#   tools/own_model.sh DATA DINOV2 OUT
+#   tools/models/own_model.sh DATA DINOV2 OUT
 #
 # DATA has davis/, unlabelled/, footage/ and davis17/, as ../shared/data. DINOV2 is model.safetensors of facebook/dinov2-small. PYTHON
 # names a Python with tools/models/requirements.txt. The weights are in OUT/weights/model, and the checkout keeps its own. A second call
 # continues where the first one stopped.
 set -euo pipefail
 [ $# = 3 ] || { echo "usage: $0 DATA DINOV2 OUT" >&2; exit 2; }
-here=$(cd "$(dirname "$0")/.." && pwd)
+here=$(cd "$(dirname "$0")/../.." && pwd)
 tools=$here/tools/models
 python=${PYTHON:-python3}
 data=$1

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What idle footage costs: a noisy fixed camera that always sees an object, and one that does in 5% of its frames.
 
-    tools/idle_footage.py OUT [--frames 2000] [--size 854x480] [--noise 4]
+    tools/benchmarks/idle_footage.py OUT [--frames 2000] [--size 854x480] [--noise 4]
 
 It needs NumPy and OpenCV. OUT must not be there yet. For each video it prints the CPU time and the IoU of all masks
 with the ground truth. Then it labels 500 frames of the idle video with footage.skipIdle=false, and compares the

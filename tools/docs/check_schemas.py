@@ -13,7 +13,7 @@ import sys
 from jsonschema import Draft202012Validator
 from temporalio.client import Client
 
-SCHEMAS = pathlib.Path(__file__).resolve().parent.parent / "docs/schemas"
+SCHEMAS = pathlib.Path(__file__).resolve().parents[2] / "docs/schemas"
 
 
 def conforms(workflow_id: str, schema: pathlib.Path, payload: bytes) -> bool:

@@ -1,13 +1,13 @@
 #!/bin/bash
 # Trains the shipped instance network on FlowCut's own pseudo-labels of public footage. No step reads ground truth.
 #
-#   tools/own_instances.sh DATA OUT
+#   tools/models/own_instances.sh DATA OUT
 #
 # DATA has davis/, unlabelled/ and footage/, as ../shared/data. PYTHON names a Python with tools/models/requirements.txt. The network is
 # in OUT/weights/model, and the checkout keeps its own. A second call continues where the first one stopped.
 set -euo pipefail
 [ $# = 2 ] || { echo "usage: $0 DATA OUT" >&2; exit 2; }
-here=$(cd "$(dirname "$0")/.." && pwd)
+here=$(cd "$(dirname "$0")/../.." && pwd)
 python=${PYTHON:-python3}
 out=$2
 

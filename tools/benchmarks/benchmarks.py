@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Measures the numbers of the documents, and makes their images.
 
-    tools/benchmarks.py DATA OUT [PART...]
+    tools/benchmarks/benchmarks.py DATA OUT [PART...]
 
 DATA has the folders davis17, third, fixed, grey and street. Each has Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
 street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
 {"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. docs/benchmarks.md names the clips.
 
-It needs tools/requirements.txt, chromium and chromedriver. All parts together take hours on two cores. Each prints its
+It needs its requirements.txt, chromium and chromedriver. All parts together take hours on two cores. Each prints its
 numbers and keeps them in OUT/results; the images go to OUT/images. A second call reuses what OUT has, so take a new
 OUT after a change of the program. FLOWCUT names another program than ./flowcut.
 """
@@ -29,7 +29,7 @@ import screenshots
 from benchmark_runs import RUNS, SAM, Runs
 from measure import FLOWCUT, flowcut, result
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 # The J above which an object is found.
 FOUND = 0.5
 
@@ -91,7 +91,7 @@ def script(name: str, options: str, runs: Runs) -> Iterator[str]:
     # These time whole jobs, so they cannot resume.
     if (folder := runs.out / name).exists():
         shutil.rmtree(folder)
-    return printed(sys.executable, f"tools/{name}.py", folder, *options.split())
+    return printed(sys.executable, f"tools/benchmarks/{name}.py", folder, *options.split())
 
 
 def sam_sizes(runs: Runs) -> Iterator[str]:
@@ -115,7 +115,7 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     **{name: partial(metrics, name) for name in RUNS},
     "demo": lambda runs: printed(FLOWCUT, "demo", "--out", runs.out / "demo"),
     "paired-speed": paired_speed,
-    "transformers": lambda runs: printed(sys.executable, "tools/transformers_speed.py", runs.data),
+    "transformers": lambda runs: printed(sys.executable, "tools/benchmarks/transformers_speed.py", runs.data),
     "long-video": partial(script, "long_video", "--frames 400 -- --set features.model=motion"),
     "idle-footage": partial(script, "idle_footage", "--size 428x240"),
     "sam-sizes": sam_sizes,

@@ -1,6 +1,6 @@
-"""What tools/release has built, used as others will use it.
+"""What tools/release/release has built, used as others will use it.
 
-    tools/release && python3 -m unittest discover -v -s tools -p release_test.py
+    tools/release/release && python3 -m unittest discover -v -s tools/release -p release_test.py
 
 Needs FLOWCUT_RELEASE, JAPICMP_JAR, TEMPORAL_CLI and FLOWCUT_REFERENCE_PYTHON, as .ci/run sets them.
 """
@@ -11,11 +11,14 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import tarfile
 import tempfile
 import unittest
 import zipfile
 from xml.etree import ElementTree
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "docs"))
 
 import run_commands
 from run_commands import ROOT

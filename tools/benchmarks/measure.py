@@ -8,7 +8,7 @@ import sys
 import time
 from typing import Any, NamedTuple
 
-FLOWCUT = os.environ.get("FLOWCUT", str(pathlib.Path(__file__).resolve().parent.parent / "flowcut"))
+FLOWCUT = os.environ.get("FLOWCUT", str(pathlib.Path(__file__).resolve().parents[2] / "flowcut"))
 
 
 class Cost(NamedTuple):

@@ -2,14 +2,14 @@
 # AP50 on generated test clips that no training saw, of: FlowCut's labels of the test clips; a model trained on FlowCut's
 # labels of other clips, with no truth; a model trained on the true masks of these; a model of random weights.
 #
-#   tools/training_ap50.sh OUT            everything; OUT must not be there yet
-#   CLIPS=100 FRAMES=12 TEST=16 SEED=12 STEPS=1800 TRUTH_STEPS=1800 tools/training_ap50.sh OUT --set training.batch=2
+#   tools/benchmarks/training_ap50.sh OUT            everything; OUT must not be there yet
+#   CLIPS=100 FRAMES=12 TEST=16 SEED=12 STEPS=1800 TRUTH_STEPS=1800 tools/benchmarks/training_ap50.sh OUT --set training.batch=2
 #
 # Arguments after OUT go to flowcut train. SEED is that of the test clips; no two seeds share a clip, and 11 is that of the
 # clips for training and validation. The model that knows the truth takes fewer steps, for its bar is lower. What random weights
 # see is not refined: it takes longer than the rest of their part, and there is nothing to refine.
 set -euo pipefail
-flowcut=${FLOWCUT:-$(dirname "$0")/../flowcut}
+flowcut=${FLOWCUT:-$(dirname "$0")/../../flowcut}
 out=$1
 shift
 [ ! -e "$out" ] || { echo "$out is there already" >&2; exit 2; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What preemptions cost: one labelling job on three workers, first undisturbed, then while one of them is killed every 20 seconds.
 
-    tools/preemptions.py OUT [--clips 40] [--frames 48] [--size 480x272] [--every 20] [--minutes 10]
+    tools/benchmarks/preemptions.py OUT [--clips 40] [--frames 48] [--size 480x272] [--every 20] [--minutes 10]
 
 OUT must not be there yet. The kills, with SIGKILL and at random, end with the job or after --minutes. TEMPORAL_CLI names
 Temporal's server, FLOWCUT another program than ./flowcut.
@@ -19,7 +19,7 @@ import subprocess
 import sys
 import time
 
-FLOWCUT = os.environ.get("FLOWCUT", str(pathlib.Path(__file__).resolve().parent.parent / "flowcut"))
+FLOWCUT = os.environ.get("FLOWCUT", str(pathlib.Path(__file__).resolve().parents[2] / "flowcut"))
 WORKERS = 3
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Prints the CPU-seconds a frame of DETR and SAM 2.1 in transformers, without loading and decoding.
 
-tools/transformers_speed.py DATA        as for tools/benchmarks.py
+tools/benchmarks/transformers_speed.py DATA        as for tools/benchmarks/benchmarks.py
 """
 
 import pathlib

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What length costs: the time and peak memory to label and export a video, and one that is ten times as long.
 
-    tools/long_video.py OUT [--frames 1200] [--size 160x120] [--repeat 1] [-- OPTIONS OF flowcut label]
+    tools/benchmarks/long_video.py OUT [--frames 1200] [--size 160x120] [--repeat 1] [-- OPTIONS OF flowcut label]
 
 It needs NumPy and OpenCV. OUT must not be there yet. The videos show a fixed camera. One object is there all the time,
 so that its track is as long as the video, and others cross. FLOWCUT names another program than ./flowcut.

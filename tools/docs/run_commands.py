@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the commands of README.md and docs/ as a reader would type them.
 
-    tools/run_commands.py [--list]
+    tools/docs/run_commands.py [--list]
 
 Every block of indented or fenced commands has a mark in the line before it: `<!-- run -->`, `<!-- run N -->` for its first N
 lines, `<!-- run N-M -->` for those lines, `<!-- run with services -->` for what needs Temporal, S3 and MLflow, which
@@ -30,7 +30,7 @@ import sys
 import tempfile
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").glob("*.md")), ROOT / "helm/flowcut/README.md"]
 MARK = re.compile(r"<!-- (?:run(?: (?:(?P<first>\d+)-)?(?P<last>\d+))?(?P<services> with services)?|not run: (?P<why>.+)|file (?P<file>[\w./]+)) -->$")
 COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo )")
@@ -95,7 +95,7 @@ def blocks(page):
                 found.append(Block(start + 1, text, text, False, "", mark["file"]))
             elif text and COMMAND.match(text[0]):
                 if mark is None:
-                    sys.exit(f"{page}:{start + 1}: commands without a mark that says whether they run (tools/run_commands.py)")
+                    sys.exit(f"{page}:{start + 1}: commands without a mark that says whether they run (tools/docs/run_commands.py)")
                 wanted = [] if mark["why"] else text[int(mark["first"] or 1) - 1:int(mark["last"] or len(text))]
                 found.append(Block(start + 1, text, wanted, bool(mark["services"]), mark["why"] or ""))
             elif mark:
