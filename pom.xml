@@ -49,6 +49,9 @@
     <tests.jit.slow>-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=20000
       -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=1600000</tests.jit.slow>
     <tests.excluded>slow</tests.excluded>
+    <!-- Tests provoke failures, which are logged with their stack traces. That output goes to each module's
+         target/surefire-reports/CLASS-output.txt; the failure of a test itself is always printed. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <flowcut.shared>${maven.multiModuleProjectDirectory}/../shared</flowcut.shared>
@@ -609,6 +612,18 @@
         <tests.jit>${tests.jit.slow}</tests.jit>
       </properties>
     </profile>
+    <!-- Tests that are chosen with -Dtest print their output. -->
+    <profile>
+      <id>chosen-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
+    </profile>
     <!-- Native libraries of other machines than Linux on x86-64; none of these is tested. -->
     <profile>
       <id>linux-arm64</id>
@@ -678,7 +693,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Sources and Javadoc beside each jar; tools/release uses it. -->
+    <!-- Sources and Javadoc beside each jar; tools/release/release uses it. -->
     <profile>
       <id>documented</id>
       <build>

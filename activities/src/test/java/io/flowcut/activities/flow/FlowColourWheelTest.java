@@ -6,6 +6,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Npy;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestData;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,7 @@ class FlowColourWheelTest {
 
     @Test
     void drawsTheGoldenVectorsWithinOneLevel() {
-        Path folder = Golden.folder("flow");
+        Path folder = TestData.golden("flow");
         Npy vectors = Npy.read(folder.resolve("wheel_vectors.npy"));
         Npy colours = Npy.read(folder.resolve("wheel_vectors_rgb.npy"));
         int count = vectors.values().length / 2;

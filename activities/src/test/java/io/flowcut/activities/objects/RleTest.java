@@ -22,14 +22,19 @@ import java.util.Random;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RleTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    @Test
-    void equalsPycocotoolsOnGoldenMasks() throws IOException {
-        Path folder = Golden.folder("rle");
+    static List<Path> goldenFolders() {
+        return Golden.folders("rle");
+    }
+
+    @ParameterizedTest
+    @MethodSource("goldenFolders")
+    void equalsPycocotoolsOnGoldenMasks(Path folder) throws IOException {
         JsonNode masks = expected(folder).get("masks");
         assertThat(masks).hasSizeGreaterThan(50);
         for (JsonNode entry : masks) {
@@ -47,9 +52,9 @@ class RleTest {
         }
     }
 
-    @Test
-    void equalsPycocotoolsOnGoldenGroups() throws IOException {
-        Path folder = Golden.folder("rle");
+    @ParameterizedTest
+    @MethodSource("goldenFolders")
+    void equalsPycocotoolsOnGoldenGroups(Path folder) throws IOException {
         JsonNode expected = expected(folder);
         List<Rle> all = new ArrayList<>();
         for (JsonNode entry : expected.get("masks")) {

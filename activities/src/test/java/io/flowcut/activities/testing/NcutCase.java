@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -20,15 +22,17 @@ import java.util.stream.Stream;
  * @param config its settings
  */
 public record NcutCase(Path folder, JsonNode json, FrameFeatures features, NcutConfig config) {
-    /** All cases; skips the calling test without the golden data. */
+    /** The generated cases, and those of real footage where they are present. */
     public static List<NcutCase> all() throws IOException {
-        List<NcutCase> cases = new ArrayList<>();
-        try (Stream<Path> list = Files.list(Golden.folder("ncut"))) {
-            for (Path folder : list.filter(Files::isDirectory).sorted().toList()) {
-                cases.add(read(folder));
+        Map<Path, NcutCase> cases = new TreeMap<>();
+        for (Path golden : Golden.folders("ncut")) {
+            try (Stream<Path> list = Files.list(golden)) {
+                for (Path folder : list.filter(Files::isDirectory).toList()) {
+                    cases.putIfAbsent(folder.getFileName(), read(folder));
+                }
             }
         }
-        return cases;
+        return List.copyOf(cases.values());
     }
 
     /** The case in a folder. */

@@ -24,7 +24,7 @@ public final class TinyModels {
 
     private TinyModels() {}
 
-    /** Makes the cache below a folder; skips the calling test when there is no golden data. */
+    /** Makes the cache below a folder. */
     public static ModelCache create(Path root) {
         add(root, "vit", "vit", ModelFolder.Engine.PYTORCH, ModelCard.Kind.FEATURES);
         add(root, "vit-onnx", "vit", ModelFolder.Engine.ONNX_RUNTIME, ModelCard.Kind.FEATURES);
@@ -35,7 +35,7 @@ public final class TinyModels {
 
     /** Copies the cases of the golden data beside the model. */
     private static List<ModelCard.GoldenPair> goldens(Path folder, String golden, boolean features) throws IOException {
-        Path source = Golden.folder(golden);
+        Path source = TestData.golden(golden);
         List<String> inputs = features ? List.of("image") : List.of("image1", "image2");
         List<ModelCard.GoldenPair> goldens = new ArrayList<>();
         Files.createDirectories(folder.resolve("golden"));
@@ -58,7 +58,7 @@ public final class TinyModels {
     }
 
     private static void add(Path root, String name, String golden, ModelFolder.Engine engine, ModelCard.Kind kind) {
-        Path source = Golden.folder(golden).resolve("model" + engine.suffix());
+        Path source = TestData.golden(golden).resolve("model" + engine.suffix());
         Path folder = root.resolve(name);
         boolean features = kind == ModelCard.Kind.FEATURES;
         try {

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.PalettePng;
-import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.StandardPipeline;
@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that run commands of the program in this process, with a folder of their own and what was printed. */
@@ -43,20 +42,9 @@ abstract class CommandTest {
         assertThat(run(arguments)).as("%s: %s", List.of(arguments), err).isZero();
     }
 
-    /** Copies a folder of the shared data into that of the test; skips the test where there is none. */
-    final void copyShared(String name) throws IOException {
-        Path shared = Golden.shared().resolve(name);
-        try (Stream<Path> all = Files.walk(shared)) {
-            for (Path file : all.toList()) {
-                Path copy = folder.resolve(shared.relativize(file).toString());
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(copy);
-                } else {
-                    // Not a copy of the rights, which forbid to write.
-                    Files.write(copy, Files.readAllBytes(file));
-                }
-            }
-        }
+    /** Unpacks what a release wrote into the folder of the test. */
+    final void unpackRelease(String commit) throws IOException {
+        TestData.unpackRelease(commit, folder);
     }
 
     /** A JSON file in the folder of the test. */

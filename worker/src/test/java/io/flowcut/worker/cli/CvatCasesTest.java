@@ -3,7 +3,7 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.TestData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,13 +23,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CvatCasesTest extends CommandTest {
     @BeforeEach
     void copy() throws IOException {
-        copyShared("released/a956d5a");
+        unpackRelease("a956d5a");
     }
 
     /** Imports a file; returns the tracks of cam. */
     private List<JsonNode> imported(String file, String... more) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of("import", Golden.shared().resolve("cases/" + file).toString(), "--into", path("labels")));
+        List<String> command =
+                new ArrayList<>(List.of("import", TestData.path("cases/" + file).toString(), "--into", path("labels")));
         command.addAll(List.of(more));
         succeed(command.toArray(String[]::new));
         return json("labels/annotations.json")

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,8 +48,8 @@ class ReleasedCommandsTest extends CommandTest {
         return Stream.of("d3953f2", "a956d5a", "913ce73d", "31aa8f7f");
     }
 
-    private static Path released(String release) {
-        return Golden.shared().resolve("released").resolve(release);
+    private Path released(String release) throws IOException {
+        return TestData.unpackRelease(release, folder.resolve(release));
     }
 
     private static CommandLine program() {

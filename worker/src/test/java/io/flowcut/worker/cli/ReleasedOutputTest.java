@@ -58,7 +58,7 @@ class ReleasedOutputTest extends CommandTest {
 
     @Test
     void labellingAgainKeepsTheCorrection() throws IOException {
-        copyShared("released/d3953f2");
+        unpackRelease("d3953f2");
         List<String> corrected = checked(json("labels/annotations.json"));
         assertThat(corrected).isNotEmpty();
 
@@ -77,7 +77,7 @@ class ReleasedOutputTest extends CommandTest {
 
     @Test
     void labelsAreExportedReviewedCorrectedAndAssembled() throws IOException {
-        copyShared("released/d3953f2");
+        unpackRelease("d3953f2");
         succeed("export", path("labels"), "--format", "cvat", "--out", path("tracks.zip"));
         succeed("export", path("labels"), "--format", "yolo", "--out", path("yolo"));
         assertThat(files("yolo/images")).hasSize(16);
@@ -102,7 +102,7 @@ class ReleasedOutputTest extends CommandTest {
     @ParameterizedTest
     @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1"})
     void theDatasetIsAssembledWithTheObjectsThatItHad(String release, String valShare) throws IOException {
-        copyShared("released/" + release);
+        unpackRelease(release);
         var before = trainingObjects("dataset");
         succeed(
                 "dataset",
@@ -119,7 +119,7 @@ class ReleasedOutputTest extends CommandTest {
     @Test
     @Tag("slow")
     void theModelPredictsAndTheDatasetIsTrainedOn() throws IOException {
-        copyShared("released/d3953f2");
+        unpackRelease("d3953f2");
         succeed("predict", path("clip.mp4"), "--model", path("model"), "--out", path("predicted"));
         assertThat(files("predicted/masks")).hasSize(16);
         succeed("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
@@ -160,7 +160,7 @@ class ReleasedOutputTest extends CommandTest {
 
     @Test
     void aNamedRangeIsLabelledAgainFromItsStoredWorkAndKeepsItsDrawnTrack() throws IOException {
-        copyShared("released/913ce73d");
+        unpackRelease("913ce73d");
         JsonNode released = json("labels/annotations.json");
         Map<String, byte[]> masks = files("labels/masks");
 
@@ -188,7 +188,7 @@ class ReleasedOutputTest extends CommandTest {
 
     @Test
     void aNamedRangeIsExportedReviewedAndCorrected() throws IOException {
-        copyShared("released/913ce73d");
+        unpackRelease("913ce73d");
         List<String> drawn = checked(json("labels/annotations.json"));
         succeed("export", path("labels"), "--format", "yolo", "--out", path("yolo"));
         assertThat(files("yolo/images")).hasSize(RANGE.size());
@@ -214,7 +214,7 @@ class ReleasedOutputTest extends CommandTest {
 
     @Test
     void reviewedPromptsAreExportedAndCorrectedAndKeepWhatTheReviewSaid() throws IOException {
-        copyShared("released/31aa8f7f");
+        unpackRelease("31aa8f7f");
         JsonNode released = json("labels/run.json");
         succeed("export", path("labels"), "--format", "yolo", "--complete", "--out", path("yolo"));
         assertThat(files("yolo/labels").values())
@@ -244,7 +244,7 @@ class ReleasedOutputTest extends CommandTest {
 
     @Test
     void aDatasetOfReviewedPromptsHasTheirCompleteFramesAndTheVerdictsOfTheSample() throws IOException {
-        copyShared("released/31aa8f7f");
+        unpackRelease("31aa8f7f");
         succeed("dataset", "assemble", path("labels"), "--out", path("next"));
         assertThat(json("next/videos.jsonl").get("complete"))
                 .hasSize(1)
@@ -257,7 +257,7 @@ class ReleasedOutputTest extends CommandTest {
     @Test
     @Tag("slow")
     void promptsAreLabelledAgainAndKeepTheirReview() throws IOException {
-        copyShared("released/31aa8f7f");
+        unpackRelease("31aa8f7f");
         String sam = "facebook/sam2.1-hiera-tiny";
         // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
         // cache.
@@ -287,12 +287,12 @@ class ReleasedOutputTest extends CommandTest {
         assertThat(json("labels/run.json").at("/videos/0/complete")).isEqualTo(released.at("/videos/0/complete"));
     }
 
-    /** The models of these releases are too large for the shared data, so each release itself trains one. */
+    /** The models of these releases are too large for the repository, so each release itself trains one. */
     @ParameterizedTest
     @CsvSource({"OLDEST, 913ce73d, blue red crate", "LAST, 31aa8f7f, red blue crate"})
     @Tag("slow")
     void aModelThatAReleaseTrainedPredictsItsClasses(Release release, String commit, String classes) throws Exception {
-        copyShared("released/" + commit);
+        unpackRelease(commit);
         List<String> train =
                 List.of("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
         try (ProgramProcess training = ProgramProcess.released(release, folder, "train", Map.of(), train)) {
@@ -307,7 +307,7 @@ class ReleasedOutputTest extends CommandTest {
     @Test
     @Tag("slow")
     void theDatasetOfTheLastReleaseIsTrainedOn() throws IOException {
-        copyShared("released/31aa8f7f");
+        unpackRelease("31aa8f7f");
         succeed("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
         JsonNode model = json("trained/model/model.json");
         assertThat(model.get("step").asInt()).isEqualTo(2);

@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.testing.TestData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +24,8 @@ import org.junit.jupiter.api.Test;
 class SameNameTest extends CommandTest {
     @BeforeEach
     void copy() throws IOException {
-        copyShared("cases/same-name");
-        copyShared("released/a956d5a");
+        TestData.copy(TestData.path("cases/same-name"), folder);
+        unpackRelease("a956d5a");
     }
 
     private void label(String out) {

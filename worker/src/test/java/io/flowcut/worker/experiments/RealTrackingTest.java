@@ -4,18 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.run.JobStatus;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -133,9 +132,7 @@ class RealTrackingTest {
     /** Outputs of the release d3953f2, whose folders have been moved since. */
     @Test
     void whatAnOlderReleaseLeftIsPushed() throws Exception {
-        Path released = Path.of(System.getProperty("flowcut.shared"), "released", "d3953f2");
-        copy(released.resolve("labels"), out.resolve("labels"));
-        copy(released.resolve("dataset"), out.resolve("dataset"));
+        TestData.unpackRelease("d3953f2", out);
         // The only file that was not kept of them.
         Files.createFile(out.resolve("labels/report.html"));
         RunTracking tracking = tracking("any");
@@ -148,13 +145,5 @@ class RealTrackingTest {
         assertThat(server.runs("flowcut"))
                 .hasSize(2)
                 .allSatisfy(run -> assertThat(run.at("/info/status").asText()).isEqualTo("FINISHED"));
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-                Files.copy(file, to.resolve(from.relativize(file).toString()));
-            }
-        }
     }
 }

@@ -8,7 +8,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.FakeTraining;
-import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.mlflow.ArtifactUploader;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.RealMlflow;
@@ -52,6 +52,9 @@ class WholeExperimentTest {
     @TempDir
     static Path serverFolder;
 
+    @TempDir
+    static Path releaseFolder;
+
     private static RealMlflow mlflow;
     private static Path released;
 
@@ -62,7 +65,7 @@ class WholeExperimentTest {
 
     @BeforeAll
     static void start() throws Exception {
-        released = Golden.shared().resolve("released/d3953f2");
+        released = TestData.unpackRelease("d3953f2", releaseFolder);
         mlflow = RealMlflow.start(serverFolder);
     }
 

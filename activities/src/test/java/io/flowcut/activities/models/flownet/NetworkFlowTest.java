@@ -13,8 +13,8 @@ import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.testing.TinyModels;
 import io.flowcut.workflows.config.FlowConfig;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ class NetworkFlowTest {
 
     /** What the network itself makes of one picture pair whose sides are multiples of 8, in [-1, 1]. */
     private static Tensor expected(RgbImage from, RgbImage to) {
-        try (Network<Graph> network = Runtimes.graph(Golden.folder("raft"), Engines.PYTORCH)) {
+        try (Network<Graph> network = Runtimes.graph(TestData.golden("raft"), Engines.PYTORCH)) {
             return Runtimes.run(network, List.of(symmetric(from), symmetric(to)));
         }
     }

@@ -8,8 +8,8 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Npy;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.testing.TinyModels;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -46,7 +46,7 @@ class ModelRuntimeTest {
     }
 
     private static Tensor golden(String name) {
-        Npy array = Npy.read(Golden.folder("vit").resolve(name));
+        Npy array = Npy.read(TestData.golden("vit").resolve(name));
         return new Tensor(Arrays.stream(array.shape()).asLongStream().toArray(), array.floats());
     }
 

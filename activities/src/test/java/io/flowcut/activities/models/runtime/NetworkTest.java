@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Npy;
 import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -29,7 +29,7 @@ class NetworkTest {
     @ParameterizedTest
     @ValueSource(strings = {Engines.PYTORCH, Engines.ONNX_RUNTIME})
     void computesTheKeysOfTheTinyTransformerAtEverySize(String engine) {
-        Path folder = Golden.folder("vit");
+        Path folder = TestData.golden("vit");
         try (Network<Graph> network = Runtimes.graph(folder, engine)) {
             for (int i = 0; i < 3; i++) {
                 Tensor image = tensor(folder.resolve("case" + i + "_image.npy"));
@@ -41,7 +41,7 @@ class NetworkTest {
     @ParameterizedTest
     @ValueSource(strings = {Engines.PYTORCH, Engines.ONNX_RUNTIME})
     void computesTheFlowOfTheTinyNetworkAtEverySize(String engine) {
-        Path folder = Golden.folder("raft");
+        Path folder = TestData.golden("raft");
         try (Network<Graph> network = Runtimes.graph(folder, engine)) {
             for (int i = 0; i < 2; i++) {
                 Tensor first = tensor(folder.resolve("case" + i + "_image1.npy"));
@@ -74,7 +74,7 @@ class NetworkTest {
     @ParameterizedTest
     @ValueSource(strings = {Engines.PYTORCH, Engines.ONNX_RUNTIME})
     void aNetworkThatRefusedItsInputGoesOn(String engine) {
-        Path folder = Golden.folder("vit");
+        Path folder = TestData.golden("vit");
         try (Network<Graph> network = Runtimes.graph(folder, engine)) {
             Tensor odd = new Tensor(new long[] {1, 2, 8, 8}, new float[128]);
             assertThatThrownBy(() -> Runtimes.run(network, List.of(odd)))

@@ -15,8 +15,8 @@ import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.install.ModelAdder.Added;
 import io.flowcut.activities.models.store.install.ModelAdder.Request;
 import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
-import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.S3Server;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.testing.TinyModels;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
@@ -122,7 +122,8 @@ class ModelAdderTest {
     @CsvSource({"vit, model.pt, FEATURES", "vit, model.onnx, FEATURES", "raft, model.pt, FLOW", "raft, model.onnx, FLOW"
     })
     void aBareFileGetsACardFromWhatItDoes(String golden, String fileName, ModelCard.Kind kind) throws IOException {
-        Path file = Files.copy(Golden.folder(golden).resolve(fileName), work.resolve(golden + "." + ending(fileName)));
+        Path file =
+                Files.copy(TestData.golden(golden).resolve(fileName), work.resolve(golden + "." + ending(fileName)));
         Added added = adder.add(forced(file));
         ModelCard card = added.card();
         assertThat(card.name()).isEqualTo(golden);
@@ -141,7 +142,7 @@ class ModelAdderTest {
 
     @Test
     void aWrongDigestIsRefusedUnlessTheUserInsists() throws IOException {
-        Path file = Files.copy(Golden.folder("vit").resolve("model.pt"), work.resolve("vit.pt"));
+        Path file = Files.copy(TestData.golden("vit").resolve("model.pt"), work.resolve("vit.pt"));
         Optional<String> wrong = Optional.of("0".repeat(64));
         assertRefused(request(file.toString(), wrong), "SHA-256 is " + Sha256.of(file) + ", but 000");
         assertRefused(request(file.toString(), wrong), "--force");
@@ -194,7 +195,7 @@ class ModelAdderTest {
         assertThat(cache.find("vit")).isEqualTo(good);
         good.checkDigest();
 
-        Path other = Files.copy(Golden.folder("vit").resolve("model.onnx"), work.resolve("vit.onnx"));
+        Path other = Files.copy(TestData.golden("vit").resolve("model.onnx"), work.resolve("vit.onnx"));
         Request another = forced(other);
         assertRefused(another, "--replace puts this one in its place");
         assertThat(cache.find("vit")).isEqualTo(good);
@@ -231,7 +232,7 @@ class ModelAdderTest {
     @Test
     void aCardCanBeGivenForAFile() throws IOException {
         TinyModels.create(work.resolve("given"));
-        Path file = Files.copy(Golden.folder("raft").resolve("model.pt"), work.resolve("anything.pt"));
+        Path file = Files.copy(TestData.golden("raft").resolve("model.pt"), work.resolve("anything.pt"));
         Path given = work.resolve("given").resolve("raft").resolve(ModelFolder.CARD);
         Path card = Files.write(
                 work.resolve("card.json"),
@@ -275,7 +276,7 @@ class ModelAdderTest {
         Files.writeString(old.resolve("archive"), "half");
         Path young = Files.createDirectories(cache.root().resolve(".young.tmp"));
         Files.setLastModifiedTime(old, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
-        Path file = Files.copy(Golden.folder("vit").resolve("model.onnx"), work.resolve("vit.onnx"));
+        Path file = Files.copy(TestData.golden("vit").resolve("model.onnx"), work.resolve("vit.onnx"));
         adder.add(forced(file));
         assertThat(old).doesNotExist();
         assertThat(young).exists();

@@ -12,8 +12,8 @@ import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
-import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.testing.TinyModels;
 import io.flowcut.workflows.config.FeaturesConfig;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class NetworkFeaturesTest {
             }
         }
         Tensor input = new Tensor(new long[] {1, 3, picture.height(), picture.width()}, values);
-        try (Network<Graph> network = Runtimes.graph(Golden.folder("vit"), Engines.PYTORCH)) {
+        try (Network<Graph> network = Runtimes.graph(TestData.golden("vit"), Engines.PYTORCH)) {
             return Runtimes.run(network, List.of(input)).values();
         }
     }

@@ -20,6 +20,8 @@ import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.testing.TestData;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ObjectnessNetworkTest {
     private static final int ROWS = 21;
@@ -104,8 +107,9 @@ class ObjectnessNetworkTest {
     }
 
     @Test
-    void aModelThatAnEarlierReleaseTrainedIsStillAccepted() {
-        ModelDescription released = ModelDescription.read(Golden.shared().resolve("released/d3953f2/model"));
+    void aModelThatAnEarlierReleaseTrainedIsStillAccepted(@TempDir Path folder) throws IOException {
+        ModelDescription released =
+                ModelDescription.read(TestData.unpackRelease("d3953f2", folder).resolve("model"));
         assertThat(released.look()).isEqualTo(ObjectnessNetwork.checkpoint());
     }
 
