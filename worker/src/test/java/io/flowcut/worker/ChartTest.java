@@ -2,8 +2,13 @@ package io.flowcut.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.worker.cli.RootCommand;
 import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.config.ConfigKey;
@@ -12,6 +17,8 @@ import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.worker.service.WorkerQueue;
+import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.config.Settings.Setting;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,8 +29,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -87,26 +92,52 @@ class ChartTest {
 
     @Test
     void theSchemaOfTheChartHasEverySetting() throws IOException {
-        JsonNode sections = definitions().get("config").get("properties");
-        Set<String> known = new TreeSet<>();
-        sections.properties()
-                .forEach(section -> section.getValue()
-                        .get("properties")
-                        .fieldNames()
-                        .forEachRemaining(name -> known.add(section.getKey() + "." + name)));
-        Set<String> keys = new TreeSet<>();
+        ObjectNode sections = JsonNodeFactory.instance.objectNode();
         for (ConfigKey key : new ConfigSchema().keys()) {
-            keys.add(key.key());
+            sections.withObjectProperty(key.section())
+                    .put("type", "object")
+                    .put("additionalProperties", false)
+                    .withObjectProperty("properties")
+                    .set(key.name(), schema(key));
         }
-        String remedy = "after a change of settings: ./flowcut config --markdown | python3 helm/update_schema.py";
-        assertThat(known).as(remedy).isEqualTo(keys);
-        for (ConfigKey key : new ConfigSchema().keys()) {
-            String expected = key.expected().isEmpty() ? "" : " (" + key.expected() + ")";
-            assertThat(sections.at("/" + key.section() + "/properties/" + key.name() + "/description")
-                            .asText())
-                    .as(remedy)
-                    .isEqualTo(key.description() + expected);
+        if (Boolean.getBoolean("flowcut.record")) {
+            JsonNode whole = json("flowcut/values.schema.json");
+            whole.withObject("/$defs/config").set("properties", sections);
+            DefaultIndenter lines = new DefaultIndenter("  ", "\n");
+            DefaultPrettyPrinter layout = new DefaultPrettyPrinter(
+                            Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER))
+                    .withObjectIndenter(lines)
+                    .withArrayIndenter(lines);
+            Files.writeString(
+                    HELM.resolve("flowcut/values.schema.json"),
+                    new ObjectMapper().writer(layout).writeValueAsString(whole) + "\n");
         }
+        assertThat(definitions().at("/config/properties").toPrettyString())
+                .as("after a change of settings, run this test with -Dflowcut.record=true")
+                .isEqualTo(sections.toPrettyString());
+    }
+
+    private static ObjectNode schema(ConfigKey key) {
+        Setting setting = key.setting();
+        ObjectNode schema = JsonNodeFactory.instance
+                .objectNode()
+                .put("description", key.description() + (key.expected().isEmpty() ? "" : " (" + key.expected() + ")"));
+        if (key.type() == boolean.class) {
+            return schema.put("type", "boolean");
+        }
+        if (key.type() == double.class) {
+            return schema.put("type", "number").put("minimum", setting.min()).put("maximum", setting.max());
+        }
+        if (key.type() != String.class) {
+            return schema.put("type", "integer")
+                    .put("minimum", (long) setting.min())
+                    .put("maximum", (long) setting.max());
+        }
+        schema.put("type", "string");
+        Settings.words(setting).forEach(word -> schema.withArrayProperty("enum").add(word));
+        return setting.form() == Settings.Form.ANY
+                ? schema
+                : schema.put("pattern", "^(" + setting.form().pattern() + ")$");
     }
 
     @Test

@@ -24,11 +24,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "ablate",
         description = {
-            "Run an ablation: label the same videos under several settings, and score each against"
-                    + " the ground truth.",
+            "Switch parts of the method off, and score each variant.",
             "",
-            "Varies one stage at a time. All settings share OUT/artifacts, so each computes only what it changes; the"
-                    + " labels of a setting are in OUT/SETTING."
+            "Labels the same videos once for each variant, into OUT/VARIANT, and scores them against the ground"
+                    + " truth. The variants share OUT/artifacts, so each computes only what it changes."
         },
         footer = {
             "",
@@ -75,7 +74,7 @@ final class AblateCommand extends BaseCommand {
             names = {"-o", "--out"},
             required = true,
             paramLabel = "DIR",
-            description = "Folder for the outputs of all settings.")
+            description = "Folder for the outputs of all variants.")
     private Path out;
 
     @Option(
@@ -83,9 +82,10 @@ final class AblateCommand extends BaseCommand {
             split = ",",
             paramLabel = "NAME",
             description =
-                    "Run only these settings: full, motion (no objectness), or a part and -off: graph, background, fusion, rigidity, appearance,"
-                            + " separation, brevity, speed, crf, relinking, threshold. With a network in features.model: alpha-0, alpha-0.5, alpha-1,"
-                            + " tau-0.1, tau-0.35. For the flow: stride-2, stride-4.")
+                    "Run only these variants: full, motion (no objectness), or PART-off, where PART is graph, background,"
+                            + " fusion, rigidity, appearance, separation, brevity, speed, crf, relinking or threshold"
+                            + " (docs/method.md). With a network in features.model: alpha-0, alpha-0.5, alpha-1, tau-0.1, tau-0.35."
+                            + " For optical flow: stride-2, stride-4.")
     private List<String> names = List.of();
 
     @Mixin

@@ -18,8 +18,8 @@ public final class ClassOptions {
             names = "--classes",
             paramLabel = "LIST",
             description =
-                    "Name each track, and leave out those that are none of these classes: person,car,dog, or a file such as"
-                            + " classes.txt or data.yaml. Without --detector, it needs: flowcut models add google/siglip2-base-patch16-224.")
+                    "Name each track, and leave out those that are none of these classes: person,car,dog, or a file such"
+                            + " as classes.txt or data.yaml.")
     private Optional<String> names = Optional.empty();
 
     @Option(

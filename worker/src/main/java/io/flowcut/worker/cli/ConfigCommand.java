@@ -4,7 +4,10 @@ import io.flowcut.worker.config.ConfigKey;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -12,23 +15,43 @@ import picocli.CommandLine.Option;
 @Command(
         name = "config",
         description = {
-            "Print every setting with its effective value, as YAML that --config reads.",
+            "Show the settings; --common shows those that matter most.",
             "",
-            "Later sources override earlier ones: defaults, the file, environment variables (ncut.maxMasks is FLOWCUT_NCUT_MAX_MASKS),"
-                    + " --set."
+            "Prints the effective values as YAML that --config reads. Later sources override earlier ones: the"
+                    + " defaults, --preset, --config, environment variables (matching.minTrackScore is"
+                    + " FLOWCUT_MATCHING_MIN_TRACK_SCORE), and --set."
         },
         footer = {
             "",
             "Example:",
-            "  flowcut config > settings.yaml && flowcut label clip.mp4 --out out --config settings.yaml"
+            "  flowcut config --common > settings.yaml",
+            "  flowcut label clip.mp4 --out out --config settings.yaml"
         })
 final class ConfigCommand extends BaseCommand {
+    /** Those that most people change, and that no option of flowcut label stands for. */
+    private static final Set<String> COMMON = Set.of(
+            "matching.relinkGap",
+            "matching.minTrackFrames",
+            "matching.minTrackScore",
+            "prediction.minScore",
+            "classes.keepUnnamed",
+            "instances.movingOnly",
+            "detector.minScore",
+            "detector.tiles",
+            "assembly.valShare",
+            "training.steps",
+            "storage.uri",
+            "models.device");
+
+    @Option(names = "--common", description = "Print only the dozen settings that most people change.")
+    private boolean common;
+
     @Mixin
     private ConfigOptions config;
 
     @Option(
             names = "--markdown",
-            description = "Print the table of all settings instead: key, default, allowed, meaning.")
+            description = "Print a Markdown table instead: key, default, allowed values, meaning.")
     private boolean markdown;
 
     @Option(names = "--json", description = "Print the effective values as one line of JSON instead.")
@@ -38,20 +61,23 @@ final class ConfigCommand extends BaseCommand {
     public Integer call() {
         FlowCutConfig effective = config.load(environment());
         ConfigSchema schema = new ConfigSchema();
+        Predicate<ConfigKey> shown = key -> !common || COMMON.contains(key.key());
+        List<ConfigKey> keys = schema.keys().stream().filter(shown).toList();
+        Map<String, Map<String, Object>> values = schema.sections(effective, shown);
         if (json) {
-            terminal().json(schema.sections(effective));
+            terminal().json(values);
         } else if (markdown) {
-            printTable(schema);
+            printTable(keys);
         } else {
-            printYaml(schema, schema.sections(effective));
+            printYaml(keys, values);
         }
         return ExitCode.DONE;
     }
 
-    private void printYaml(ConfigSchema schema, Map<String, Map<String, Object>> values) {
+    private void printYaml(List<ConfigKey> keys, Map<String, Map<String, Object>> values) {
         PrintWriter out = terminal().out();
         String section = "";
-        for (ConfigKey key : schema.keys()) {
+        for (ConfigKey key : keys) {
             if (!key.section().equals(section)) {
                 section = key.section();
                 out.println(section + ":");
@@ -68,11 +94,11 @@ final class ConfigCommand extends BaseCommand {
         return "'" + text.replace("'", "''") + "'";
     }
 
-    private void printTable(ConfigSchema schema) {
+    private void printTable(List<ConfigKey> keys) {
         PrintWriter out = terminal().out();
         out.println("| key | default | allowed | meaning |");
         out.println("|---|---|---|---|");
-        for (ConfigKey key : schema.keys()) {
+        for (ConfigKey key : keys) {
             String defaultValue = String.valueOf(key.defaultValue());
             out.printf(
                     "| `%s` | %s | %s | %s |%n",

@@ -8,29 +8,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Where the configuration comes from. */
 public final class ConfigOptions {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "YAML file with settings; flowcut config prints one with all defaults.")
+            description = "YAML file with settings, as flowcut config prints it.")
     Path file;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
             description =
-                    "One setting, such as --set ncut.tau=0.3; overrides the file and the environment. Repeatable.")
+                    "One setting; overrides the file and the environment. Repeatable. To see the most useful ones:"
+                            + " flowcut config --common.")
     List<String> assignments = new ArrayList<>();
 
     @Option(
             names = "--preset",
             paramLabel = "PRESET",
+            converter = PresetName.class,
             description =
-                    "best: SAM 2.1 proposes and tracks the instances. fast, balanced, exact: the paper's networks for optical flow and"
-                            + " features (docs/models.md). Other settings override the preset.")
+                    "best: better masks from SAM 2.1, which takes longer. paper: the paper's method and networks, for a"
+                            + " GPU; paper-medium and paper-light are cheaper forms of it. All need a download (docs/models.md)."
+                            + " Other settings override the preset.")
     Preset preset;
 
     /** Loads the configuration; what is logged from now on has the format that it names. */
@@ -46,5 +51,14 @@ public final class ConfigOptions {
                 .load(preset == null ? Map.of() : preset.settings(), Optional.ofNullable(file), all);
         Logging.format(config.log());
         return config;
+    }
+
+    static final class PresetName implements ITypeConverter<Preset> {
+        @Override
+        public Preset convert(String name) {
+            return Preset.named(name)
+                    .orElseThrow(
+                            () -> new TypeConversionException(name + " is not allowed; allowed: " + Preset.names()));
+        }
     }
 }

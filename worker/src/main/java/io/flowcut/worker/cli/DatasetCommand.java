@@ -19,7 +19,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "dataset", description = "Make datasets for training.", subcommands = DatasetCommand.Assemble.class)
+@Command(
+        name = "dataset",
+        description = "Assemble a training dataset from labels.",
+        subcommands = DatasetCommand.Assemble.class)
 final class DatasetCommand extends BaseCommand {
     /** {@code flowcut dataset assemble}. */
     @Command(
@@ -27,11 +30,12 @@ final class DatasetCommand extends BaseCommand {
             description = {
                 "Assemble a training dataset from the pseudo-labels of runs, and from annotated datasets.",
                 "",
-                "Takes every labelled frame with all its objects that pass the filters on quality and size: in pairs of frames at"
-                        + " most 4 apart, or else alone. A video that several outputs hold counts once; every video lies on one side of the"
-                        + " split.",
+                "Takes every labelled frame with those of its objects that pass the filters on quality and size."
+                        + " Frames at most 4 apart are paired into segments, and the others are taken alone. A video that"
+                        + " several outputs hold counts once. Each video goes either to training or to validation.",
                 "",
-                "Corrected tracks and the masks of annotated datasets are not filtered, and weigh more. Classes are joined by name.",
+                "Corrected tracks and the masks of annotated datasets are not filtered, and count more in training."
+                        + " Classes of the same name are merged.",
                 "",
                 "Writes train.json, val.json (YouTube-VIS), videos.jsonl, statistics.json, dataset.json and README.md,"
                         + " the dataset's card. The same labels and settings give the same digest."

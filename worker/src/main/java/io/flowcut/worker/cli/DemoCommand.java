@@ -20,12 +20,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description = {
-            "Label a generated clip with known ground truth, score the pseudo-labels and write a report.",
+            "Label a generated clip, score the labels, and write a report.",
             "",
-            "Needs no download and no model files. Textured objects move, turn and occlude one"
-                    + " another in front of a textured background, under camera shake. They are labelled"
-                    + " exactly as by flowcut label, and J (the mean IoU over the frames) is printed for"
-                    + " every object."
+            "Needs no download. In the clip, textured objects move, turn and occlude one another while the camera"
+                    + " shakes. It is labelled exactly as by flowcut label. For every object, J is printed: the mean IoU"
+                    + " with the ground truth."
         },
         footer = {
             "",

@@ -57,11 +57,10 @@ final class EvaluateCommand extends BaseCommand {
                         + " an IoU of 1, and a missing mask has 0. Ground truth of another size is scaled to"
                         + " the size of the tracks.",
                 "",
-                "For several videos, prints for each the mean IoU between the top-ranked track and"
-                        + " the union of the ground-truth objects, and the mean J of these objects. The means"
-                        + " over all videos and all objects follow, with the right and the stray tracks,"
-                        + " the IoU of the unions, and the track AP. Pixels marked in a folder Ignore beside"
-                        + " Annotations do not count."
+                "For several videos, prints for each the mean IoU between the top-ranked track and the union of the"
+                        + " ground-truth objects, and the mean J of these objects. The means over all videos follow, with the"
+                        + " number of tracks that match an object (rightTracks) or lie on none (strayTracks), the IoU of the"
+                        + " unions, and the track AP. Pixels marked in a folder Ignore beside Annotations do not count."
             },
             footer = {
                 "",

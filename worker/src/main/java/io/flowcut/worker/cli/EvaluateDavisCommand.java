@@ -19,16 +19,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "davis",
         description = {
-            "Compute the DAVIS metrics J and F (mean, recall, decay), as the official evaluator" + " does.",
+            "Compute the DAVIS metrics J and F (mean, recall, decay), as the official evaluator does.",
             "",
-            "The objects of a sequence are those of its first frame; predicted objects are matched to them one to one so that J&F is highest. Void pixels"
-                    + " (255) of the ground truth are background. Every ground-truth frame needs a predicted"
-                    + " mask of the same name.",
+            "The objects of a sequence are those of its first frame. Predicted objects are matched to them one to"
+                    + " one, so that J&F is highest. Void pixels (255) of the ground truth are background. Every"
+                    + " ground-truth frame needs a predicted mask of the same name. The default split is val.",
             "",
             "With --year 2016 a sequence has one object, and its first and last frame do not count. J and F are"
-                    + " printed for the track that FlowCut ranks first (label 1), for all tracks together, and for"
-                    + " the best track, which is chosen using the ground truth. Sequences without a folder in --pred are left"
-                    + " out; without --set those of train and val count."
+                    + " printed for the track that FlowCut ranks first (label 1), for all tracks together, and for the best"
+                    + " track, which is chosen using the ground truth. Sequences without a folder in --pred are left out."
+                    + " The default splits are train and val."
         },
         footer = {
             "",
@@ -54,11 +54,8 @@ final class EvaluateDavisCommand extends BaseCommand {
                     "Predicted masks: a folder of palette PNGs for each sequence, such as OUT/masks of flowcut label.")
     private Path found;
 
-    @Option(
-            names = "--set",
-            paramLabel = "NAME",
-            description = "List of sequences in a DAVIS root, such as train or val (default: val).")
-    private Optional<String> set = Optional.empty();
+    @Mixin
+    private SplitOption split;
 
     @Option(
             names = "--max-proposals",
@@ -103,7 +100,7 @@ final class EvaluateDavisCommand extends BaseCommand {
             throw misused("--max-proposals: " + maxProposals + " is not allowed; allowed: 1 to 254");
         }
         if (year == 2016) {
-            SingleObjectScores scores = new SingleObjectScores(DavisFolders.open2016(truth, set), found);
+            SingleObjectScores scores = new SingleObjectScores(DavisFolders.open2016(truth, split.name()), found);
             scores.print(terminal().out());
             sheet.ifPresent(scores::draw);
             figures.write(scores.json(), terminal());
@@ -111,7 +108,9 @@ final class EvaluateDavisCommand extends BaseCommand {
             return ExitCode.DONE;
         }
         DavisFolders folders = DavisFolders.open(
-                truth, semiSupervised ? DavisFolders.SEMI_SUPERVISED : DavisFolders.UNSUPERVISED, set.orElse("val"));
+                truth,
+                semiSupervised ? DavisFolders.SEMI_SUPERVISED : DavisFolders.UNSUPERVISED,
+                split.name().orElse("val"));
         List<DavisEvaluator.Truth> sequences = folders.sequences().stream()
                 .map(name -> new DavisEvaluator.Truth(name, folders.masks().resolve(name)))
                 .toList();

@@ -25,32 +25,37 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "export",
         description = {
-            "Write labels for another tool: the output of flowcut label, YouTube-VIS, DAVIS, or folders of palette PNGs.",
+            "Write labels as COCO, YOLO, CVAT, MOT, a video and more.",
             "",
-            "cvat: CVAT for video 1.1, a zip for each video; polygons run at most " + Outline.TOLERANCE
-                    + " pixel from the masks. yolo: a folder to train YOLO's segmentation on. yolo-boxes: the same for detection."
-                    + " labelstudio: a folder of tasks for"
-                    + " its video and image templates. mp4: the video with coloured masks, track numbers and classes.",
-            "",
-            "mot: MOTChallenge text with boxes and scores, as a tracker writes it, a file for each video. mot-gt: the same as ground"
-                    + " truth, VIDEO/gt/gt.txt. mots: MOTS text with masks that do not overlap.",
-            "",
-            "coco: COCO JSON with an image for each frame, video_id, frame_id and instance_id; with the frames where --out"
-                    + " does not end in .json. ytvis: YouTube-VIS JSON. davis: palette PNGs, VIDEO/FRAME.png. rle: a line of"
-                    + " JSON for each mask. examples: CLASS/*.png, crops of the best tracks of each class, for flowcut label --examples."
+            "Reads an output of flowcut label, YouTube-VIS, DAVIS, or folders of palette PNGs. The formats:",
+            "  coco:        COCO JSON, and the frames unless --out ends in .json",
+            "  yolo:        a folder to train YOLO's segmentation on",
+            "  yolo-boxes:  the same for detection",
+            "  cvat:        CVAT for video 1.1, a zip for each video, with polygons",
+            "               within " + Outline.TOLERANCE + " pixel of the masks",
+            "  labelstudio: tasks for Label Studio's video and image templates",
+            "  mp4:         the video with coloured masks, track numbers and classes",
+            "  mot:         MOTChallenge text with boxes and scores, a file for each video",
+            "  mot-gt:      the same as ground truth, VIDEO/gt/gt.txt",
+            "  mots:        MOTS text, with masks that do not overlap",
+            "  ytvis:       YouTube-VIS JSON",
+            "  davis:       palette PNGs, VIDEO/FRAME.png",
+            "  rle:         a line of JSON for each mask",
+            "  examples:    CLASS/*.png, crops of the best tracks, for label --examples"
         },
         footer = {
             "",
             "Examples:",
             "  flowcut export out/clip --format cvat --out clip.zip",
             "  flowcut export out/all --format yolo --out yolo",
-            "  flowcut export DAVIS --set train --format ytvis --out davis-train.json"
+            "  flowcut export DAVIS --split train --format ytvis --out davis-train.json"
         })
 final class ExportCommand extends BaseCommand {
 
@@ -72,8 +77,8 @@ final class ExportCommand extends BaseCommand {
                     "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots and mp4.")
     private Path target;
 
-    @Option(names = "--set", paramLabel = "NAME", description = "Part of a dataset that has several, such as train.")
-    private Optional<String> set = Optional.empty();
+    @Mixin
+    private SplitOption split;
 
     @Option(names = "--video", paramLabel = "NAME", description = "Only this video; default: all.")
     private Optional<String> video = Optional.empty();
@@ -106,7 +111,7 @@ final class ExportCommand extends BaseCommand {
         }
         int waiting = PendingCorrections.finish(
                 () -> new ConfigOptions().load(environment()), folder().toString(), this::note);
-        LabelledDataset opened = new DatasetOpener(set).open(path);
+        LabelledDataset opened = new DatasetOpener(split.name()).open(path);
         boolean ours = DatasetOpener.isLabels(path);
         Optional<LabelRun> run = ours ? LabelRun.in(folder()) : Optional.empty();
         Map<String, LabelRun.SourceVideo> sources = run.map(LabelRun::byId).orElse(Map.of());

@@ -21,12 +21,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "gc",
         description = {
-            "Remove the artifacts that no run refers to from a store.",
+            "Free disk space: remove results that no run needs any more.",
             "",
-            "The last run into each output folder is kept, with everything that its outputs were"
-                    + " made from. So is whatever is younger than --older-than, because a running job may"
-                    + " be about to refer to it. Other intermediate results are removed, and a later run"
-                    + " that needs them computes them again."
+            "Cleans the artifact store. It keeps what the last run into each output folder was made from, and"
+                    + " whatever is younger than --older-than, because a running job may need it. A later run computes again"
+                    + " what it misses."
         },
         footer = {
             "",

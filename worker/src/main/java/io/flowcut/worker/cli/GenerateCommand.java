@@ -18,14 +18,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "generate",
         description = {
-            "Write generated clips with known ground truth, for training and for evaluation.",
+            "Generate clips with ground truth, to train or evaluate on.",
             "",
-            "Textured objects move, turn and occlude one another in front of a textured background, under camera shake, as in"
-                    + " flowcut demo. The folder is laid out like an output of flowcut label, and its labels are the ground"
-                    + " truth"
-                    + " (annotations.json, segments.json, masks/, run.json). The frames are in frames/VIDEO. Give"
-                    + " DIR/frames to flowcut label or predict, DIR to flowcut dataset assemble, and"
-                    + " DIR/annotations.json to flowcut evaluate ytvis. No two seeds share a clip."
+            "The clips are like that of flowcut demo, and no two seeds share one. The folder is laid out like an"
+                    + " output of flowcut label, with the ground truth as its labels and the frames in frames/VIDEO. Give"
+                    + " DIR/frames to flowcut label or predict, DIR to flowcut dataset assemble, and DIR/annotations.json to"
+                    + " flowcut evaluate ytvis."
         },
         footer = {"", "Example:", "  flowcut generate --clips 40 --seed 1 --out out/train"})
 final class GenerateCommand extends BaseCommand {

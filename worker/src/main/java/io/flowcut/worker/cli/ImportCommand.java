@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Take tracks that were corrected in CVAT back into the labels.",
+            "Import the corrections that you made in CVAT.",
             "",
             "Reads what CVAT exports as \"CVAT for video 1.1\" of a task, a job or a project. Corrected tracks replace FlowCut's, new ones are added, deleted ones"
                     + " stay deleted, also when the videos are labelled again. Masks that nobody touched stay as they are."
@@ -42,16 +42,13 @@ final class ImportCommand extends BaseCommand {
                     "Keep the labels that tracks have in CVAT as their classes. Implied where the tracks have classes already.")
     private boolean classes;
 
-    @Option(
-            names = "--approve",
-            description =
-                    "Every track in the file was looked at: those that were left as they are count as checked, too.")
+    @Option(names = "--approve", description = "Count the tracks that you left unchanged as checked, too.")
     private boolean approve;
 
     @Option(
             names = "--overwrite",
             description =
-                    "The file also takes back corrections that were made after it was exported, or in another part of the video.")
+                    "Let the file replace corrections that were made after its export, or in another part of the video.")
     private boolean overwrite;
 
     @Mixin

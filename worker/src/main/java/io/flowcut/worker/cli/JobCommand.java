@@ -63,8 +63,11 @@ abstract class JobCommand extends BaseCommand {
     /** {@code flowcut cancel}. */
     @Command(
             name = "cancel",
-            description =
-                    "Cancel a job. What is finished stays in the store; submitting the job again resumes from there.")
+            description = {
+                "Cancel a job.",
+                "",
+                "Finished steps are kept, and submitting the job again resumes from them."
+            })
     static final class Cancel extends JobCommand {
         Cancel() {
             super(Jobs::cancel, "is being cancelled; running steps stop after their batch");

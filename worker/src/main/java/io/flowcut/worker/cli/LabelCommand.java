@@ -15,17 +15,20 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "label",
+        customSynopsis = "flowcut label INPUT... -o=DIR [OPTIONS]",
         description = {
-            "Make instance pseudo-labels for videos, by default with no human annotation.",
+            "Segment and track the objects in videos.",
             "",
-            "Writes annotations.json (YouTube-VIS), segments.json, masks/VIDEO/FRAME.png (DAVIS palette), run.json and"
-                    + " report.html into the output folder. What is finished is kept in OUT/.flowcut: the same command"
-                    + " resumes after a stop and reuses every step that a change of settings does not affect.",
-            "",
-            "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the run is a job on that service. This process works on it, and other workers may"
-                    + " join; storage.uri must then name a store that all of them share."
+            "Writes annotations.json (YouTube-VIS), segments.json, masks/VIDEO/FRAME.png (DAVIS palette),"
+                    + " run.json and report.html. After a stop, the same command resumes. After a change of settings, it"
+                    + " computes only the steps that the change affects."
         },
         footer = {
+            "",
+            "Some options need a model, which you download once:",
+            "  --detector                     flowcut models add facebook/detr-resnet-50",
+            "  --prompts, --preset best       flowcut models add facebook/sam2.1-hiera-tiny",
+            "  --classes without --detector   flowcut models add google/siglip2-base-patch16-224",
             "",
             "Examples:",
             "  flowcut label clip.mp4 --out out/clip",
@@ -33,7 +36,7 @@ import picocli.CommandLine.Option;
             "  flowcut label videos/ --out out/named --classes person,car,dog",
             "  flowcut label videos/ --out out/street --detector detr-resnet-50 --classes person,car",
             "  flowcut label videos/ --out out/masks --prompts boxes/",
-            "  flowcut label frames/ --out out/frames --set ncut.maxMasks=5",
+            "  flowcut label frames/ --out out/frames --set instances.movingOnly=true",
             "  flowcut label videos/*.mp4 --out out/all --config settings.yaml --json | tail -1",
             "",
             "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."
@@ -52,8 +55,8 @@ class LabelCommand extends BaseCommand {
     @Option(
             names = "--preview",
             description =
-                    "Label three seconds of up to three inputs on this machine, into OUT/preview, and estimate how long the whole job would take."
-                            + " With --prompts, it draws them on their frames in prompts.png.")
+                    "Try it first: label three seconds of up to three videos into OUT/preview, and estimate how long the"
+                            + " whole job would take. Prompts are drawn on their frames in prompts.png.")
     private boolean preview;
 
     @Mixin

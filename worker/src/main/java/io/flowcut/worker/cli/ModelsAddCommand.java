@@ -24,15 +24,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {
-            "Bring a model into the cache: one of the Hugging Face hub by its name, a model folder, a TorchScript .pt or an"
-                    + " .onnx.",
+            "Add a model to the cache: from the Hugging Face hub, a model folder, a TorchScript .pt or an .onnx file.",
             "",
-            "The model's golden pairs are run first. Then it is tried as flowcut label will use it: flow on an image that"
-                    + " moves by known amounts, features on a textured one. One that is refused leaves the cache as it"
-                    + " was.",
+            "The model is tested first: on the sample inputs and outputs that come with it, if any, and then on"
+                    + " generated images, as flowcut label will use it. A model that fails is not added.",
             "",
-            "What comes from another machine needs a SHA-256, from --sha256 or from its card. Models of the hub come by the"
-                    + " cache and the settings of its own tools: HF_HOME, HF_TOKEN, HF_ENDPOINT, HF_HUB_OFFLINE."
+            "A download needs a SHA-256, from --sha256 or from the model's card.json. Downloads from the hub use"
+                    + " its own cache and variables: HF_HOME, HF_TOKEN, HF_ENDPOINT, HF_HUB_OFFLINE."
         },
         footer = {
             "",
@@ -58,13 +56,16 @@ final class ModelsAddCommand extends BaseCommand {
     @Option(names = "--sha256", paramLabel = "DIGEST", description = "Expected SHA-256 of the model file.")
     private String sha256;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name in the cache; default: the card's, the file's.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Name in the cache; default: that in card.json, or that of the file.")
     private String name;
 
     @Option(
             names = "--card",
             paramLabel = "FILE",
-            description = "card.json for a .pt or .onnx; without, one is made from what the file does.")
+            description = "card.json that describes a .pt or .onnx file; default: one that is derived from the file.")
     private Path card;
 
     @Option(
@@ -77,10 +78,10 @@ final class ModelsAddCommand extends BaseCommand {
 
     @Option(
             names = "--force",
-            description = "Take a model although it does not do what its card says, or its digest is missing or wrong.")
+            description = "Add the model even if it fails the tests, or its SHA-256 is missing or wrong.")
     private boolean force;
 
-    @Option(names = "--replace", description = "Put it in the place of another model of that name.")
+    @Option(names = "--replace", description = "Replace another model of that name.")
     private boolean replace;
 
     @Mixin

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "models",
-        description = "The networks of this machine, in the model cache (models.cache).",
+        description = "Add, list and check pretrained networks.",
         subcommands = {
             ModelsCommand.Listing.class,
             ModelsAddCommand.class,
@@ -95,7 +95,7 @@ final class ModelsCommand extends BaseCommand {
     }
 
     /** {@code flowcut models info}. */
-    @Command(name = "info", description = "Print what the card of a model says.")
+    @Command(name = "info", description = "Show the details of a model: kind, source, licence, inputs.")
     static final class Info extends BaseCommand {
         @Parameters(paramLabel = "MODEL", description = "Name of a model in the cache, or path of a model folder.")
         private String name;
@@ -123,17 +123,18 @@ final class ModelsCommand extends BaseCommand {
     @Command(
             name = "verify",
             description = {
-                "Check the digest of models and try them, as flowcut models add does.",
+                "Check the checksums of models, and test what they compute.",
                 "",
-                "Prints the largest difference between a model's output and the one that its exporter computed, over"
-                        + " the largest magnitude in it, and what came of the trial."
+                "Runs the same tests as flowcut models add. If a model comes with sample inputs and outputs, it"
+                        + " prints the largest relative difference from these outputs."
             },
             footer = {"", "Example:", "  flowcut models verify raft-large dino-vits8"})
     static final class Verify extends BaseCommand {
         @Parameters(
                 arity = "0..*",
                 paramLabel = "MODEL",
-                description = "Names of models in the cache or paths of model folders; none = all of the cache.")
+                description =
+                        "Names of models in the cache, or paths of model folders; default: all models of the cache.")
         private List<String> names = new ArrayList<>();
 
         @Mixin

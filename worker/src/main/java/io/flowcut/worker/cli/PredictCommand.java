@@ -6,19 +6,17 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "predict",
+        customSynopsis = "flowcut predict INPUT... -m=MODEL -o=DIR [OPTIONS]",
         description = {
-            "Run inference on videos with a trained model.",
+            "Label videos with a model that you trained.",
             "",
-            "The instances that the model finds in each frame are joined"
-                    + " into tracks, with classes if it learned some. Writes what flowcut label"
-                    + " writes: annotations.json, segments.json, masks/VIDEO/FRAME.png, run.json and report.html, with"
-                    + " labelledBy \"model\". It resumes and reuses as flowcut label does. It is flowcut label with"
-                    + " --set prediction.model=MODEL, and flowcut submit takes that setting as well.",
-            "",
-            "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the run is a job on it; storage.uri and the model"
-                    + " must then be reachable for all workers."
+            "Joins the instances that the model finds in each frame into tracks, with classes if it has learned"
+                    + " any. It is the same as flowcut label with --set prediction.model=MODEL, and writes the same files."
+                    + " flowcut submit takes that setting as well."
         },
         footer = {
+            "",
+            "flowcut label --help names the models that some options need.",
             "",
             "Examples:",
             "  flowcut predict clip.mp4 --model out/training/model --out out/predicted",
@@ -33,8 +31,8 @@ final class PredictCommand extends LabelCommand {
             paramLabel = "MODEL",
             required = true,
             description =
-                    "Folder that flowcut train wrote, s3://bucket/prefix, its name in the model cache, or a version in"
-                            + " MLflow's registry: models:/NAME@ALIAS or models:/NAME/VERSION.")
+                    "The model: a folder that flowcut train wrote, s3://bucket/prefix, a name in the model cache, or"
+                            + " models:/NAME@ALIAS or models:/NAME/VERSION in MLflow's registry.")
     private String model;
 
     @Override

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "result",
         description = {
-            "Wait for a job, and write run.json and the report beside its labels.",
+            "Wait for a job, then write its run.json and its report.",
             "",
             "With --out the labels are copied there first. Ctrl-C ends the waiting; the job goes on."
         },

@@ -38,10 +38,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "review",
         description = {
-            "Review tracks in the browser, or find those that are most likely wrong for CVAT.",
+            "Correct tracks in the browser, or pick doubtful ones for CVAT.",
             "",
-            "With --serve it prints the address of a page on which you accept, delete, name, join, split and mend tracks. Edits are"
-                    + " saved at once, and are kept when the videos are labelled again. Ctrl-C ends it.",
+            "With --serve it prints the address of a page on which you accept, delete, name, join, split and"
+                    + " redraw tracks. Edits are saved at once, and are kept when the videos are labelled again. Ctrl-C ends"
+                    + " it.",
             "",
             "Without --serve it says which tracks are doubtful, in which frames and why, and writes a zip for each of their videos, as"
                     + " export does. It holds all tracks of the video; the doubtful ones have the label \""
@@ -83,13 +84,16 @@ final class ReviewCommand extends BaseCommand {
             description = "The address at which a proxy serves --port, such as https://example.org/review.")
     private Optional<String> publicUrl = Optional.empty();
 
-    @Option(names = "--worst", paramLabel = "N", description = "How many tracks; default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--worst",
+            paramLabel = "N",
+            description = "Without --serve: how many doubtful tracks to pick; default: ${DEFAULT-VALUE}.")
     private int worst = 10;
 
     @Option(
             names = {"-o", "--out"},
             paramLabel = "DIR",
-            description = "Folder for the zips; default: ${DEFAULT-VALUE}.")
+            description = "Without --serve: folder for the zips; default: ${DEFAULT-VALUE}.")
     private Path out = Path.of("review");
 
     @Mixin

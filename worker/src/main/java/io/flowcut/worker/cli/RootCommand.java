@@ -18,11 +18,8 @@ import picocli.CommandLine.ScopeType;
 /** {@code flowcut} with no command. */
 @Command(
         name = "flowcut",
-        description = {
-            "FlowCut segments and tracks the objects in unlabelled video: instance pseudo-labels with no human"
-                    + " annotation.",
-            ""
-        },
+        description =
+                "FlowCut segments and tracks the objects in unlabelled video: instance pseudo-labels with no human annotation.",
         versionProvider = RootCommand.Version.class,
         subcommands = {
             DemoCommand.class,
@@ -53,15 +50,15 @@ import picocli.CommandLine.ScopeType;
             DatasetCommand.class,
             TrackingCommand.class
         },
-        commandListHeading = "%nCommands:%n",
+        commandListHeading = "",
         footer = {
             "",
             "First steps:",
-            "  flowcut demo                              label a generated clip, score it, write a report",
-            "  flowcut label clip.mp4 --out out/clip     label your own video",
-            "  flowcut label --help                      what else label can do",
-            "  flowcut config                            all settings with their values",
-            "  flowcut doctor                            check engines, devices and services"
+            "  flowcut demo                            label a generated clip",
+            "  flowcut label clip.mp4 --out out/clip   label your own video",
+            "  flowcut review out/clip --serve         correct the labels in the browser",
+            "  flowcut config --common                 the settings that matter most",
+            "  flowcut COMMAND --help                  the options of a command"
         })
 public final class RootCommand extends BaseCommand {
     final Terminal terminal;
@@ -93,7 +90,7 @@ public final class RootCommand extends BaseCommand {
         Terminal terminal =
                 new Terminal(streams.out(), new PrintWriter(new Messages(streams.err()), true), streams.interactive());
         ErrorHandling errors = new ErrorHandling(streams);
-        return new CommandLine(new RootCommand(terminal, environment, pipeline))
+        CommandLine program = new CommandLine(new RootCommand(terminal, environment, pipeline))
                 .registerConverter(Path.class, text -> SpelledPath.onDisk(Path.of(text)))
                 .setOut(terminal.out())
                 .setErr(terminal.err())
@@ -101,6 +98,8 @@ public final class RootCommand extends BaseCommand {
                 .setExecutionStrategy(errors::execute)
                 .setExecutionExceptionHandler(errors::failed)
                 .setParameterExceptionHandler(errors::misused);
+        HelpPages.arrange(program);
+        return program;
     }
 
     @Override

@@ -23,18 +23,18 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "self-train",
+        customSynopsis = "flowcut self-train INPUT... -o=DIR [OPTIONS]",
         description = {
-            "Label videos, train a model on these pseudo-labels, and label the videos again with the model.",
+            "Label videos, train on the labels, and label them again.",
             "",
-            "Writes labels/, dataset/, training/ and predicted/ into the output folder, as label, dataset assemble, train and predict do, and"
-                    + " comparison.json, which says what the model added and dropped. The options for the detector, prompts, classes and preset"
-                    + " apply to the first labels; ranges and regions apply to both. The same command resumes after a stop, and after you have"
-                    + " corrected labels/ it trains on your corrections.",
-            "",
-            "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the run is a job on that service. This process works on it, and other"
-                    + " workers may join; storage.uri must then name a store that all of them share."
+            "Runs label, dataset assemble, train and predict, into labels/, dataset/, training/ and predicted/ of"
+                    + " the output folder. comparison.json says which tracks the model added and dropped. The method and the"
+                    + " classes apply to the first labels; ranges and regions apply to both. The same command resumes after"
+                    + " a stop. If you have corrected labels/, it trains on your corrections."
         },
         footer = {
+            "",
+            "flowcut label --help names the models that some options need.",
             "",
             "Examples:",
             "  flowcut self-train videos/ --out out/loop",
@@ -58,8 +58,7 @@ final class SelfTrainCommand extends BaseCommand {
     @Option(
             names = "--register",
             paramLabel = "MODEL",
-            description =
-                    "Name of the model in MLflow's registry that this one becomes a version of; default: flowcut.")
+            description = "Register the model under this name in MLflow; default: flowcut.")
     private String register = "flowcut";
 
     @Mixin

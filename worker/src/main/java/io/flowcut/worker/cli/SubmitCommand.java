@@ -18,13 +18,17 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "submit",
+        customSynopsis = "flowcut submit INPUT... -o=URI [OPTIONS]",
         description = {
-            "Submit a labelling job to a Temporal service and exit; workers (flowcut worker)" + " run it.",
+            "Submit a labelling job to the workers of a cluster.",
             "",
-            "Inputs, store (storage.uri) and output must be reachable for the workers under the same names. The job's"
-                    + " id comes from its inputs, configuration and output: submitting the same again starts nothing new, unless the input files have changed."
+            "Prints the id of the job, and exits. The workers (flowcut worker) must reach the inputs, the output"
+                    + " and storage.uri under the same names. Submitting the same job again starts nothing, unless its input"
+                    + " files have changed."
         },
         footer = {
+            "",
+            "flowcut label --help names the models that some options need.",
             "",
             "Examples:",
             "  flowcut submit /shared/videos --out /shared/labels --set storage.uri=/shared/flowcut",

@@ -45,8 +45,9 @@ final class TemporalCommand extends BaseCommand {
     /** {@code flowcut temporal set-current}. */
     @Command(
             name = "set-current",
-            description = "Send workflows to the workers of this build id of the deployment worker.deployment, once"
-                    + " such workers poll. Versions that earlier upgrades have left are removed.")
+            description =
+                    "Make a build the current version of worker.deployment, so that workflows go to its workers. These"
+                            + " must be running. Unused versions are removed.")
     static final class SetCurrent extends BaseCommand {
         @Parameters(
                 arity = "0..1",

@@ -16,8 +16,9 @@ public final class TemporalOptions {
             names = "--temporal",
             paramLabel = "HOST:PORT",
             description =
-                    "Address of the Temporal service; overrides TEMPORAL_ADDRESS. The other TEMPORAL_* variables and the profile"
-                            + " file (TEMPORAL_CONFIG_FILE, TEMPORAL_PROFILE) set the namespace, TLS and the API key.")
+                    "Address of the Temporal service; overrides TEMPORAL_ADDRESS. The other TEMPORAL_* variables, or a"
+                            + " profile, set the namespace, TLS and the API key. Jobs on a service need a storage.uri that all of"
+                            + " its workers share.")
     String address;
 
     /** Whether a service was asked for. */

@@ -9,7 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "tracking", description = "Send tracked runs to MLflow.", subcommands = TrackingCommand.Push.class)
+@Command(
+        name = "tracking",
+        description = "Send runs to an MLflow server that does not have them yet.",
+        subcommands = TrackingCommand.Push.class)
 final class TrackingCommand extends BaseCommand {
     /** {@code flowcut tracking push}. */
     @Command(

@@ -18,15 +18,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "train",
         description = {
-            "Train a video instance segmentation model on a dataset that flowcut dataset assemble made.",
+            "Train a video instance segmentation model on a dataset.",
             "",
-            "Writes model/ (what flowcut predict takes), curves/, config.json and training.json into the output"
-                    + " folder. A checkpoint is kept every training.checkpointSteps steps: the same command resumes"
-                    + " after a stop or"
-                    + " a kill, and ends with the same weights on the same kind of CPU. With MLFLOW_TRACKING_URI set, losses and metrics are sent there while it runs; without, flowcut tracking push sends them later.",
-            "",
-            "With a Temporal service (--temporal or TEMPORAL_ADDRESS) the training is a workflow on that service. This process works on it, and other workers may join; storage.uri must then name a store that all of"
-                    + " them share."
+            "Writes model/ (for flowcut predict), curves/, config.json and training.json. After a stop or a kill,"
+                    + " the same command resumes from the last checkpoint, and ends with the same weights on the same kind"
+                    + " of CPU. Losses and metrics go to the MLflow server that MLFLOW_TRACKING_URI names; without one,"
+                    + " flowcut tracking push sends them later."
         },
         footer = {
             "",
@@ -41,7 +38,7 @@ final class TrainCommand extends BaseCommand {
             names = "--data",
             required = true,
             paramLabel = "DATASET",
-            description = "Folder of a training dataset, or s3://bucket/prefix.")
+            description = "Folder that flowcut dataset assemble wrote, or s3://bucket/prefix.")
     private String data;
 
     @Option(
@@ -57,8 +54,7 @@ final class TrainCommand extends BaseCommand {
     @Option(
             names = "--register",
             paramLabel = "MODEL",
-            description =
-                    "Name of the model in MLflow's registry that this one becomes a version of; default: flowcut.")
+            description = "Register the model under this name in MLflow; default: flowcut.")
     private String register = "flowcut";
 
     @Mixin

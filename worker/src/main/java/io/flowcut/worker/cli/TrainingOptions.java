@@ -16,7 +16,8 @@ public final class TrainingOptions {
             names = "--preset",
             paramLabel = "PRESET",
             description =
-                    "Kind and size of the model: ${COMPLETION-CANDIDATES} (docs/training.md). Other settings override the preset.")
+                    "The model: dinov2 (the default), tiny (small and convolutional) or r50 (the paper's, for a GPU)."
+                            + " Other settings override the preset.")
     Preset.Training preset = Preset.Training.DINOV2;
 
     @Option(
@@ -28,7 +29,7 @@ public final class TrainingOptions {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "YAML file with settings; flowcut config prints one with all defaults.")
+            description = "YAML file with settings, as flowcut config prints it.")
     Path file;
 
     @Option(

@@ -34,7 +34,7 @@ public final class VideoOptions {
     @Option(
             names = "--fps",
             paramLabel = "RATE",
-            description = "Label only so many frames a second: 10, 29.97 or 30000/1001.")
+            description = "Label only this many frames a second: 10, 29.97 or 30000/1001.")
     private Optional<String> fps = Optional.empty();
 
     @Option(
@@ -54,42 +54,45 @@ public final class VideoOptions {
             names = "--detector",
             paramLabel = "MODEL",
             description =
-                    "Label every object that this detector knows, moving or not, such as detr-resnet-50 or a model that flowcut train wrote; --classes chooses among its classes."
-                            + " Detectors learn from human annotation. Add one with: flowcut models add facebook/detr-resnet-50.")
+                    "Label every object that a detector knows, moving or not: a pretrained one such as detr-resnet-50, or"
+                            + " a model that flowcut train wrote. --classes chooses among its classes. Detectors learn from human"
+                            + " annotation.")
     private Optional<String> detector = Optional.empty();
 
     @Option(
             names = "--prompts",
             paramLabel = "PATH",
             description =
-                    "Make mask tracks of the boxes, polygons, masks or points that you have, in all frames or in some:"
-                            + " MOTChallenge text, a YOLO folder, COCO or YouTube-VIS JSON, CVAT XML, LabelMe, Pascal VOC or PNG masks, also as a zip. It needs: flowcut models add facebook/sam2.1-hiera-tiny.")
+                    "Turn the boxes, polygons, masks or points that you have, in all frames or in some, into mask tracks."
+                            + " Reads MOTChallenge text, YOLO, COCO, YouTube-VIS, CVAT XML, LabelMe, Pascal VOC and PNG masks, also"
+                            + " in a zip.")
     private Optional<String> prompts = Optional.empty();
 
     @Option(
             names = "--first-frame",
             paramLabel = "0|1",
-            description = "The number that the prompts give the first frame, where they leave it open.")
+            description = "Whether the prompts count frames from 0 or from 1, if their files do not say.")
     private Optional<String> firstFrame = Optional.empty();
 
     @Option(
             names = "--prompts-size",
             paramLabel = "WxH",
-            description = "The size of the resized copy that the prompts were drawn on.")
+            description = "The image size that the prompts were drawn at, if it is not that of the video.")
     private Optional<String> promptsSize = Optional.empty();
 
     @Option(
             names = "--prompts-format",
             paramLabel = "WORDS",
             description =
-                    "How the prompts are read, where their files leave it open. A message names the word, such as pose or classes-from-0.")
+                    "The variant of the format, such as pose or classes-from-0. If the files are ambiguous, FlowCut says"
+                            + " which word to give.")
     private Optional<String> promptsFormat = Optional.empty();
 
     @Option(
             names = "--prompts-step",
             paramLabel = "FRAMES",
             description =
-                    "The prompts are numbered samples of the video, one every so many frames, such as 30 or 29.97.")
+                    "The prompts number sampled frames: one of every FRAMES frames of the video, such as 30 or 29.97.")
     private Optional<String> promptsStep = Optional.empty();
 
     @Option(

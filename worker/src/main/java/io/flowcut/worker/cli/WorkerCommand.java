@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "worker",
         description = {
-            "Run the steps of jobs on a Temporal service until a signal stops the worker.",
+            "Run a worker, which carries out the steps of jobs.",
             "",
             "At SIGTERM or Ctrl-C the worker takes no further work, finishes its chunks and ends within"
                     + " worker.gracePeriod seconds. What it has not finished by then goes to another worker at once."
@@ -38,10 +38,10 @@ final class WorkerCommand extends BaseCommand {
     @Option(
             names = "--queues",
             paramLabel = "cpu,gpu,ondemand,training",
-            description = "Task queues to poll: cpu (workflows and the whole default method), gpu (steps with"
-                    + " a network that the settings name), ondemand (chunks that lost chunk.maxPreemptions"
-                    + " hosts), training (training, validation and prediction of pseudo-labels, one at"
-                    + " a time); default: all.")
+            description =
+                    "Task queues to poll: cpu (workflows and the default method), gpu (steps that run a network which the"
+                            + " settings name), ondemand (chunks that were preempted chunk.maxPreemptions times), training (one"
+                            + " training at a time); default: all.")
     private String queues = "cpu,gpu,ondemand,training";
 
     @Option(

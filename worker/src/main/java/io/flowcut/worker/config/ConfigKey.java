@@ -1,6 +1,7 @@
 package io.flowcut.worker.config;
 
 import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.config.Settings.Setting;
 import java.lang.reflect.Type;
 import java.util.Locale;
 
@@ -9,13 +10,14 @@ import java.util.Locale;
  *
  * @param section part before the dot
  * @param name part after the dot
- * @param type Java type of the value: int, long, double, boolean, String or List of String
- * @param description what the key does
- * @param allowed allowed values in words; empty when the type says all
+ * @param type Java type of the value: int, long, double, boolean or String
+ * @param setting what the key does, and the values that it allows
  * @param defaultValue value when nothing is set
  */
-public record ConfigKey(
-        String section, String name, Type type, String description, String allowed, Object defaultValue) {
+public record ConfigKey(String section, String name, Type type, Setting setting, Object defaultValue) {
+    public String description() {
+        return setting.value();
+    }
 
     /** {@code section.name}. */
     public String key() {
@@ -33,6 +35,7 @@ public record ConfigKey(
 
     /** What a value looks like: a whole number, a number, true or false, text; with its range where there is one. */
     public String expected() {
+        String allowed = Settings.allowed(setting);
         String kind = type == boolean.class
                 ? "true | false"
                 : type == int.class || type == long.class ? "a whole number" : type == double.class ? "a number" : "";
@@ -66,10 +69,7 @@ public record ConfigKey(
         if (type == boolean.class) {
             return Settings.truth(trimmed).orElseThrow(() -> Settings.invalid(key(), quoted(text), expected()));
         }
-        if (type == String.class) {
-            return trimmed;
-        }
-        throw new IllegalStateException(key() + " has the unsupported type " + type);
+        return trimmed;
     }
 
     private static String quoted(String text) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -79,10 +80,18 @@ public final class ConfigSchema {
 
     /** The effective values as sections of keys, for printing and for run.json. */
     public Map<String, Map<String, Object>> sections(Record config) {
+        return sections(config, key -> true);
+    }
+
+    /** The same of some keys. */
+    public Map<String, Map<String, Object>> sections(Record config, Predicate<ConfigKey> wanted) {
         Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
-        values(config)
-                .forEach((key, value) -> sections.computeIfAbsent(key.section(), name -> new LinkedHashMap<>())
-                        .put(key.name(), value));
+        values(config).forEach((key, value) -> {
+            if (wanted.test(key)) {
+                sections.computeIfAbsent(key.section(), name -> new LinkedHashMap<>())
+                        .put(key.name(), value);
+            }
+        });
         return sections;
     }
 
@@ -93,27 +102,21 @@ public final class ConfigSchema {
 
     static Map<ConfigKey, Object> values(Record config) {
         Map<ConfigKey, Object> values = new LinkedHashMap<>();
-        collect(config, config, values);
+        collect(config, values);
         return values;
     }
 
-    private static void collect(Record holder, Record defaults, Map<ConfigKey, Object> values) {
+    private static void collect(Record holder, Map<ConfigKey, Object> values) {
         Section section = holder.getClass().getAnnotation(Section.class);
         for (RecordComponent component : holder.getClass().getRecordComponents()) {
             Object value = AddedFields.value(component, holder);
-            Object defaultValue = AddedFields.value(component, defaults);
+
             Setting setting = component.getAnnotation(Setting.class);
             if (section == null) {
-                collect((Record) value, (Record) defaultValue, values);
+                collect((Record) value, values);
             } else if (setting != null) {
                 values.put(
-                        new ConfigKey(
-                                section.value(),
-                                component.getName(),
-                                component.getGenericType(),
-                                setting.value(),
-                                Settings.allowed(setting),
-                                defaultValue),
+                        new ConfigKey(section.value(), component.getName(), component.getGenericType(), setting, value),
                         value);
             }
         }

@@ -1,8 +1,8 @@
 package io.flowcut.worker.config;
 
 import io.flowcut.activities.base.natives.UserCache;
-import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ public record ModelsConfig(
         @Setting(
                 value =
                         "where networks run; auto = the first GPU if the engine can use it, else the CPU; gpu fails rather than fall back",
-                pattern = ComputeDevice.PATTERN)
+                form = Settings.Form.DEVICE)
         String device,
 
         @Setting(value = "threads that one model may use; 0 = one per core", min = 0, max = 256)

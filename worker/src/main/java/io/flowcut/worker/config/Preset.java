@@ -2,21 +2,29 @@ package io.flowcut.worker.config;
 
 import io.flowcut.workflows.config.NetworkConfig;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Settings that belong together: the paper's method with its own models, from the exact one to faster ones, and the best labels. A preset
+ * Settings that belong together: the paper's method with its own models, from the exact one to cheaper ones, and the best labels. A preset
  * comes before the configuration file, so whatever is set there, in the environment or on the command line wins over it.
  */
 public enum Preset {
     /** RAFT-large with 12 updates on images of half the size, and DINO in bfloat16. */
-    FAST(Map.of("flow.model", "raft-large-12", "flow.maxSide", 428, "features.model", "dino-vits8-bf16")),
+    PAPER_LIGHT(Map.of("flow.model", "raft-large-12", "flow.maxSide", 428, "features.model", "dino-vits8-bf16")),
     /** RAFT-large with 20 updates on images of half the size; DINO as in the paper. */
-    BALANCED(Map.of("flow.model", "raft-large", "flow.maxSide", 428, "features.model", "dino-vits8")),
+    PAPER_MEDIUM(Map.of("flow.model", "raft-large", "flow.maxSide", 428, "features.model", "dino-vits8")),
     /** The paper: RAFT-large with 20 updates and DINO ViT-S/8, both in single precision. */
-    EXACT(Map.of("flow.model", "raft-large", "flow.maxSide", 854, "features.model", "dino-vits8", "crf.maxSide", 1280)),
+    PAPER(Map.of("flow.model", "raft-large", "flow.maxSide", 854, "features.model", "dino-vits8", "crf.maxSide", 1280)),
     /** The default method, with instances that SAM 2.1 proposes and tracks. */
     BEST(Map.of("outline.model", "sam2.1-hiera-tiny"));
+
+    /** Released names. They did not say that these are the paper's method, which on a CPU is slower than the default even at its lightest. */
+    private static final Map<String, Preset> EARLIER_NAMES =
+            Map.of("fast", PAPER_LIGHT, "balanced", PAPER_MEDIUM, "exact", PAPER);
 
     private final Map<String, Object> settings;
 
@@ -26,6 +34,22 @@ public enum Preset {
 
     public Map<String, Object> settings() {
         return settings;
+    }
+
+    /** The preset of a name as users type it. */
+    public static Optional<Preset> named(String name) {
+        return Stream.of(values())
+                .filter(preset -> preset.label().equalsIgnoreCase(name))
+                .findFirst()
+                .or(() -> Optional.ofNullable(EARLIER_NAMES.get(name.toLowerCase(Locale.ROOT))));
+    }
+
+    public static String names() {
+        return Stream.of(values()).map(Preset::label).collect(Collectors.joining(", "));
+    }
+
+    private String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Settings of a training that belong together; the same wins over them. */

@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.workflows.config.NcutConfig;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandLineTest extends CommandTest {
     private void assertOneLineOnErr(String... parts) {
@@ -24,6 +30,88 @@ class CommandLineTest extends CommandTest {
         assertThat(run("--help")).isZero();
         assertThat(out.toString()).contains("demo", "label", "config", "First steps:", "flowcut demo");
         assertThat(err.toString()).isEmpty();
+    }
+
+    @Test
+    void helpListsEveryCommandOnceUnderTheHeadingOfItsJob() {
+        succeed("--help");
+        assertThat(out.toString())
+                .containsSubsequence(
+                        "Label videos:",
+                        "  label ",
+                        "Train a model and use it:",
+                        "  train ",
+                        "Operate a cluster:",
+                        "  worker ");
+        Terminal nowhere = new Terminal(new PrintWriter(err), new PrintWriter(err), false);
+        assertThat(RootCommand.commandLine(nowhere, Map.of(), pipeline)
+                        .getSubcommands()
+                        .keySet())
+                .allSatisfy(name -> assertThat(out.toString())
+                        .as("its place is in HelpPages")
+                        .containsOnlyOnce("\n  " + name + "  "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"label", "predict", "self-train", "submit"})
+    void theOptionsOfLabellingStandUnderHeadingsAndBeginWithTheOutputAndTheMethod(String command) {
+        succeed(command, "--help");
+        assertThat(out.toString())
+                .containsSubsequence(
+                        "\nOutput:\n  -o, --out",
+                        "\nMethod",
+                        "--detector=",
+                        "--preset=",
+                        "\nClasses",
+                        "\nOther options:");
+        assertThat(Pattern.compile("(?m)^ {2}(?:-\\w,| {3}) (--[a-z-]+)")
+                        .matcher(out.toString().split("Other options:", -1)[1])
+                        .results()
+                        .map(row -> row.group(1)))
+                .as("every other option has its place in HelpPages")
+                .isSubsetOf("--json", "--quiet", "--debug", "--help", "--version");
+    }
+
+    @Test
+    void configShowsTheDozenCommonSettingsAsAFileThatItReads() throws IOException {
+        succeed("config", "--common", "--set", "detector.tiles=2");
+        assertThat(out.toString().lines().filter(line -> line.matches(" {2}\\w+: .*")))
+                .hasSize(12)
+                .contains("  tiles: 2");
+        Path yaml = Files.writeString(folder.resolve("common.yaml"), out.toString());
+        succeed("config", "--config", yaml.toString(), "--common", "--json");
+        assertThat(new ObjectMapper().readTree(lastLine()).get("detector"))
+                .hasToString("{\"minScore\":0.0,\"tiles\":2}");
+    }
+
+    @Test
+    void allowedValuesAreSaidInWords() {
+        assertThat(new ConfigSchema().keys())
+                .allSatisfy(key -> assertThat(key.expected()).doesNotContainPattern("[\\[{*?]"));
+        assertThat(run("config", "--set", "models.device=cuda")).isEqualTo(2);
+        assertOneLineOnErr("models.device: cuda is not allowed; allowed: auto, cpu, gpu, or gpu:N");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fast, paper-light", "balanced, paper-medium", "EXACT, paper"})
+    void aPresetMeansTheSameUnderItsEarlierName(String earlier, String name) {
+        succeed("config", "--json", "--preset", earlier);
+        String settings = lastLine();
+        succeed("config", "--json", "--preset", name);
+        assertThat(lastLine()).isEqualTo(settings).contains("raft-large");
+        assertUsageError("allowed: paper-light, paper-medium, paper, best", "config", "--preset", "quick");
+    }
+
+    @Test
+    void theManualHasTheTableOfAllSettings() throws IOException {
+        succeed("config", "--markdown");
+        Path manual = Path.of("..", "docs", "configuration.md");
+        if (Boolean.getBoolean("flowcut.record")) {
+            Files.writeString(manual, Files.readString(manual).split("\\| key ", 2)[0] + out);
+        }
+        assertThat(Files.readString(manual))
+                .as("after a change of settings, run this test with -Dflowcut.record=true")
+                .endsWith(out.toString());
     }
 
     @Test

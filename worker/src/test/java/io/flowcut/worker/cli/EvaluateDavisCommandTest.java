@@ -61,7 +61,7 @@ class EvaluateDavisCommandTest extends CommandTest {
         JsonNode figures = new ObjectMapper().readTree(lines[lines.length - 1]);
         assertThat(figures.get("J-Mean").asDouble()).isEqualTo(0.5, within(1e-12));
         assertThat(figures.at("/sequences/a/framesEvaluated").asInt()).isEqualTo(1);
-        assertThat(evaluate("root", "--set", "test")).isEqualTo(ExitCode.FAILED);
+        assertThat(evaluate("root", "--split", "test")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString().strip()).hasLineCount(1).contains("ImageSets").contains("test.txt");
     }
 

@@ -33,7 +33,7 @@ public record ClassesConfig(
 
         @Setting(
                 value = "the model that names tracks by text: SigLIP 2, by its name in the model cache",
-                pattern = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
+                form = Settings.Form.MODEL)
         String model,
 
         @Setting("by text: phrases that compete with the classes; a track that fits one of them best has no class")

@@ -10,7 +10,7 @@ import io.flowcut.workflows.upgrade.Strict;
 public record DetectorConfig(
         @Setting(
                 value = "the detector, by its name in the model cache, such as detr-resnet-50; empty = none",
-                pattern = "|[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
+                form = Settings.Form.MODEL_OR_EMPTY)
         String model,
 
         @Setting(
@@ -29,8 +29,8 @@ public record DetectorConfig(
                 max = 8)
         int tiles,
 
-        @Setting(
-                "whether FlowCut's own method adds the moving objects that the detector misses; it always does with outline.model and no class list")
+        @Setting("whether the default method adds the moving objects that the detector misses; it always does with"
+                + " outline.model and no class list")
         @Added
         boolean withMotion)
         implements Strict {

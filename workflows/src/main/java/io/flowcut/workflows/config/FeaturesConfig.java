@@ -11,14 +11,14 @@ public record FeaturesConfig(
                 value = "how instances are found: flowcut = from motion over a whole shot and objectness;"
                         + " motion = from motion alone; or normalised cuts of each frame on the features of"
                         + " a network, given by its name in the model cache or by its folder",
-                pattern = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
+                form = Settings.Form.MODEL)
         String model,
 
         @Setting(
                 value =
                         "size in pixels of the image that features are extracted from: HEIGHTxWIDTH, or fitN for N pixels"
                                 + " on the shorter side; auto = 480x480 for a network that takes any size",
-                pattern = "auto|fit[1-9][0-9]{1,3}|[1-9][0-9]{1,3}x[1-9][0-9]{1,3}")
+                form = Settings.Form.FEATURE_SIZE)
         String size)
         implements Strict {
     /** Objects are found by their motion and objectness. */

@@ -10,7 +10,7 @@ public record FlowConfig(
         @Setting(
                 value = "optical flow estimator: dis = OpenCV's DIS; or a network, given by its name in the"
                         + " model cache or by its folder",
-                pattern = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
+                form = Settings.Form.MODEL)
         String model,
 
         @Setting(

@@ -37,7 +37,8 @@ public record FootageConfig(
         @Setting("whether bars around the image are detected and cropped")
         boolean cropBars,
 
-        @Setting("whether clocks, logos and subtitles before a moving camera are detected and ignored")
+        @Setting("whether overlays on the video of a moving camera, such as clocks, logos and subtitles, are detected"
+                + " and ignored")
         boolean ignoreOverlays,
 
         @Setting(

@@ -18,7 +18,8 @@ public record InstancesConfig(
                 orConstantOf = Part.class)
         String without,
 
-        @Setting("whether the instance network is left out, which looks closer where objects are small or many") @Added
+        @Setting("whether to skip the instance network, which otherwise adds objects where they are small or many")
+        @Added
         boolean coarseOnly)
         implements Strict {
     public static final InstancesConfig DEFAULT = new InstancesConfig(false, "none");

@@ -33,7 +33,7 @@ public record NetworkConfig(
                 value =
                         "weights of the backbone: a name in the model cache or on the hub, or a model folder; empty = the"
                                 + " DINOv2 that ships with FlowCut, or random weights for a convolutional backbone",
-                pattern = "|[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
+                form = Settings.Form.MODEL_OR_EMPTY)
         String weights,
 
         @Setting(value = "height in pixels of the network's input image; a multiple of 32", min = 32, max = 2048)
@@ -63,7 +63,7 @@ public record NetworkConfig(
                 value =
                         "the head on DINOv2: pretrained = it starts from the instance network that ships with FlowCut, where that"
                                 + " fits the backbone; random = from random weights; empty = a smaller one that predicts no boxes",
-                pattern = "|pretrained|random")
+                form = Settings.Form.HEAD)
         @Added
         String head)
         implements Strict {

@@ -11,7 +11,7 @@ public record OutlineConfig(
                 value = "what produces the final masks: crf = a dense CRF on the colours, which needs no"
                         + " human annotation; or SAM 2.1, which was trained on human annotation, given by its"
                         + " name in the model cache, such as sam2.1-hiera-tiny",
-                pattern = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
+                form = Settings.Form.MODEL)
         String model)
         implements Strict {
     /** Masks follow the colours alone. */

@@ -13,7 +13,7 @@ public record PredictionConfig(
                         "trained model to run inference with: a folder that training wrote, s3://bucket/prefix, a name in"
                                 + " the model cache, or models:/NAME@ALIAS or models:/NAME/VERSION in MLflow's registry; empty ="
                                 + " none, and features.model decides how instances are found",
-                pattern = "|[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*")
+                form = Settings.Form.MODEL_OR_EMPTY)
         String model,
 
         @Setting(value = "frames that pass through the network at a time", min = 1, max = 256)

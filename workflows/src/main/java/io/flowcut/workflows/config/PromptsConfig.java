@@ -20,15 +20,14 @@ public record PromptsConfig(
         String path,
 
         @Setting(
-                value =
-                        "the number that the labels give the first frame of a video; auto = what they or their format say",
-                pattern = "auto|0|1")
+                value = "whether the labels count frames from 0 or from 1; auto = as their files or their format say",
+                form = Settings.Form.FIRST_FRAME)
         String firstFrame,
 
         @Setting(
                 value =
                         "WIDTHxHEIGHT of the resized or stretched copy that the labels were drawn on; empty = what they say, or the size of the video",
-                pattern = "|[1-9][0-9]{0,4}x[1-9][0-9]{0,4}")
+                form = Settings.Form.SIZE_OR_EMPTY)
         String size,
 
         @Setting("whether objects that the labels leave out are found and added")
@@ -43,7 +42,8 @@ public record PromptsConfig(
 
         @Setting(
                 value =
-                        "frames from one labelled number to the next, where the labels are those of samples of a video; 0 = what their images show, or else 1",
+                        "for labels that number sampled frames: the frames of the video from one sample to the next; 0 = as"
+                                + " their images show, or else 1",
                 min = 0,
                 max = 1_000_000)
         @Added

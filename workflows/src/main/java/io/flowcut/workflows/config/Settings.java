@@ -46,8 +46,34 @@ public final class Settings {
         /** An enum whose constants, in lower case, are allowed words too. */
         Class<? extends Enum<?>>[] orConstantOf() default {};
 
-        /** Regular expression that a text value must match; empty when any will do. */
-        String pattern() default "";
+        /** What a text value must look like. */
+        Form form() default Form.ANY;
+    }
+
+    /** The forms of text values, each as the program checks it and as users are told it. */
+    public enum Form {
+        ANY("(?s).*", ""),
+        MODEL("[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*", "a name or a path"),
+        MODEL_OR_EMPTY("|" + MODEL.pattern, "a name, a path, or empty"),
+        DEVICE("auto|cpu|gpu(:[0-9]{1,2})?", "auto, cpu, gpu, or gpu:N for the GPU of that number"),
+        FEATURE_SIZE(
+                "auto|fit[1-9][0-9]{1,3}|[1-9][0-9]{1,3}x[1-9][0-9]{1,3}", "auto, or a size such as 480x848 or fit360"),
+        SIZE_OR_EMPTY("|[1-9][0-9]{0,4}x[1-9][0-9]{0,4}", "a size such as 1280x720, or empty"),
+        FIRST_FRAME("auto|0|1", "auto, 0 or 1"),
+        HEAD("|pretrained|random", "pretrained, random, or empty");
+
+        private final String pattern;
+        private final String words;
+
+        Form(String pattern, String words) {
+            this.pattern = pattern;
+            this.words = words;
+        }
+
+        /** A regular expression. */
+        public String pattern() {
+            return pattern;
+        }
     }
 
     /**
@@ -82,7 +108,7 @@ public final class Settings {
         }
         if (value instanceof String text) {
             boolean known = words(setting).isEmpty() || words(setting).contains(text);
-            return known && (setting.pattern().isEmpty() || text.matches(setting.pattern()));
+            return known && text.matches(setting.form().pattern);
         }
         return true;
     }
@@ -92,8 +118,8 @@ public final class Settings {
         if (!words(setting).isEmpty()) {
             return String.join(" | ", words(setting));
         }
-        if (!setting.pattern().isEmpty()) {
-            return "text like " + setting.pattern();
+        if (setting.form() != Form.ANY) {
+            return setting.form().words;
         }
         boolean low = setting.min() != Double.NEGATIVE_INFINITY;
         boolean high = setting.max() != Double.POSITIVE_INFINITY;

@@ -44,7 +44,7 @@ public record TrainingLoopConfig(
 
         @Setting(
                 value = "device that the model is trained on; auto = the first usable GPU, or else the CPU",
-                pattern = "auto|cpu|gpu(:[0-9]{1,2})?")
+                form = Settings.Form.DEVICE)
         String device,
 
         @Setting(
