@@ -3,6 +3,7 @@ package io.flowcut.worker;
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -27,7 +29,9 @@ import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.config.Plan;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The modules and the directions of their dependencies, as docs/architecture.md describes them. */
 @AnalyzeClasses(
@@ -176,6 +180,55 @@ class ArchitectureTest {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(belongToAnyOf(WorkflowIds.class, GpuUse.class), alwaysTrue());
+
+    /** A proposer is one folder and one line: labelling runs what it declares. */
+    @ArchTest
+    static final ArchRule labellingKnowsNoProposer = noClasses()
+            .that()
+            .resideInAnyPackage("io.flowcut.activities.label..", "io.flowcut.activities.propose.api..")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.flowcut.activities.propose.*..")
+                    .and(not(resideInAPackage("io.flowcut.activities.propose.api")))
+                    .or(equivalentTo(Plan.Proposer.class)));
+
+    /** In the order of the pipeline: a package uses none that comes after it. */
+    @ArchTest
+    static void packagesFollowThePipeline(JavaClasses classes) {
+        List<String> order = List.of(
+                "base",
+                "objects",
+                "image",
+                "video",
+                "flow",
+                "models",
+                "shots",
+                "track",
+                "output",
+                "segment",
+                "classes",
+                "formats",
+                "corrections",
+                "propose",
+                "label",
+                "assembly",
+                "evaluation",
+                "training");
+        assertThat(classes.getPackage("io.flowcut.activities").getSubpackages())
+                .extracting(JavaPackage::getRelativeName)
+                .containsExactlyInAnyOrderElementsOf(order);
+        for (int i = 0; i + 1 < order.size(); i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.flowcut.activities." + order.get(i) + "..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(order.stream()
+                            .skip(i + 1)
+                            .map(later -> "io.flowcut.activities." + later + "..")
+                            .toArray(String[]::new))
+                    .check(classes);
+        }
+    }
 
     /** Training stands on top of labelling: it reads what labelling wrote. */
     @ArchTest

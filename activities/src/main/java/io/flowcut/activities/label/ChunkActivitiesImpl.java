@@ -8,20 +8,24 @@ import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowStep;
 import io.flowcut.activities.flow.FramePairing;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.shots.TokensStep;
+import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.ChunkActivities;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.ChunkRequest;
+import io.flowcut.workflows.video.DeclaredStage;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The steps of a chunk that run on one host: flow, and those of the proposer. Thread-safe. */
+/** Optical flow, and the stages that proposers declare. Thread-safe. */
 public final class ChunkActivitiesImpl implements ChunkActivities {
     private final Host host;
     private final Networks networks;
@@ -40,15 +44,12 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
         VideoInfo video = chunk.video();
         FrameRange frames = chunk.frames();
         Plan plan = chunk.config().plan();
-        ChunkKeys keys = networks.keys(video, chunk.config(), Step.FLOW);
+        VideoWork work = VideoWork.of(video, chunk.config(), networks);
+        VideoKeys keys = work.keys();
         StepKey flow = keys.flow(frames);
         FramePairing pairing = FramePairing.of(video, chunk.config());
-        Supplier<FlowStep> estimating = () -> new FlowStep(
-                video,
-                frames,
-                pairing,
-                host.videos().apply(video),
-                () -> networks.flow(plan.flow(keys.proposer().traits())));
+        Supplier<FlowStep> estimating = () ->
+                new FlowStep(video, frames, pairing, host.videos().apply(video), () -> networks.flow(work.flow()));
         Supplier<CoarseFlow> reducing = () -> new CoarseFlow(Records.open(host.scratch(), flow), pairing);
         Optional<ObjectnessNetwork> objectness =
                 plan.usesObjectness() ? Optional.of(networks.objectness()) : Optional.empty();
@@ -58,7 +59,7 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
         StepStats coarse = host.runner().run(keys.coarseFlow(frames), frames, reducing, host.store(), progress);
         StepStats tokens = host.runner().run(keys.tokens(frames), frames, describing, host.store(), progress);
         return new FlowDone(
-                stats.plus(StepStats.timed(stats.step(), coarse.seconds())).with(keys.models(Step.FLOW)),
+                stats.plus(StepStats.timed(stats.step(), coarse.seconds())).with(work.flowModels()),
                 TaskQueues.scratch(host.scratch().id()),
                 Optional.of(tokens));
     }
@@ -85,16 +86,19 @@ public final class ChunkActivitiesImpl implements ChunkActivities {
 
     @Override
     public StepStats followPrompts(ChunkRequest video) {
-        VideoInfo view = video.video().view();
-        return propose(Step.PROMPTS, new ChunkRequest(view, new FrameRange(0, view.frames()), video.config()));
+        return propose(Step.PROMPTS, video.ofView());
+    }
+
+    @Override
+    public StepStats runStage(DeclaredStage stage, ChunkRequest frames) {
+        return ActivityBoundary.call(progress -> run(stage.name(), frames, progress));
     }
 
     private StepStats propose(Step step, ChunkRequest chunk) {
-        return ActivityBoundary.call(progress -> propose(step, chunk, progress));
+        return ActivityBoundary.call(progress -> run(step.label(), chunk, progress));
     }
 
-    StepStats propose(Step step, ChunkRequest chunk, StepProgress progress) {
-        ChunkKeys keys = networks.keys(chunk.video(), chunk.config(), step);
-        return keys.proposer().run(step, keys, chunk.frames(), host, progress);
+    StepStats run(String stage, ChunkRequest chunk, StepProgress progress) {
+        return VideoWork.of(chunk.video(), chunk.config(), networks).run(stage, chunk.frames(), host, progress);
     }
 }

@@ -21,7 +21,6 @@ import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
-import io.flowcut.activities.propose.prompts.GivenMasks;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -201,7 +200,7 @@ public final class DatasetAssembly {
                             track,
                             before,
                             ranges,
-                            checked.isChecked(video.info(), track.id()) || GivenMasks.isGiven(video.info(), track),
+                            checked.isChecked(video.info(), track.id()) || VideoTracks.isGiven(video.info(), track),
                             writer);
                     totals.count(track.className());
                     passed.run();

@@ -7,9 +7,10 @@ import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.propose.prompts.GivenMasks;
-import io.flowcut.activities.propose.prompts.VideoPrompts;
+import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
+import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackCombination;
 import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.track.VideoTracks;
@@ -31,17 +32,16 @@ import java.util.stream.Stream;
  *
  * @param video the whole video
  */
-record ProposerMatching(ArtifactStore store, VideoInfo video, StepProgress progress) {
-    MatchingResult process(List<ChunkKeys> all) {
-        List<ChunkKeys> proposers = all.stream()
-                .filter(keys -> !keys.proposer().isIdle(keys, store))
+record ProposerMatching(ArtifactStore store, VideoInfo video, VideoWork work, StepProgress progress) {
+    MatchingResult process() {
+        List<Proposer> proposers = work.proposers().stream()
+                .filter(proposer -> !proposer.isIdle(work.keys(), store))
                 .toList();
-        ChunkKeys first = proposers.get(0);
-        Plan plan = first.config().plan();
-        List<Integer> shots = new Shots(store, first.shots()).starts();
+        Plan plan = work.keys().config().plan();
+        List<Integer> shots = new Shots(store, work.keys()).starts();
         List<MatchingResult> parts =
-                proposers.stream().map(keys -> match(keys, shots)).toList();
-        boolean prompted = plan.has(Plan.Proposer.PROMPTS);
+                proposers.stream().map(proposer -> match(proposer, shots)).toList();
+        boolean prompted = proposers.get(0).tracking().prompts();
         if (parts.size() == 1 && !prompted) {
             return named(parts.get(0), proposers, false);
         }
@@ -59,44 +59,41 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, StepProgress progr
         return named(combined, proposers, used.contains(ClassNames.NONE));
     }
 
-    private MatchingResult match(ChunkKeys keys, List<Integer> shots) {
+    private MatchingResult match(Proposer proposer, List<Integer> shots) {
+        VideoKeys keys = work.keys();
+        Segmenter segmenter = proposer.segmenter();
         List<VideoMatching.Chunk> masks = ComputedList.of(
-                keys.samTracks() ? keys.stretches() : keys.chunks(),
-                frames -> new VideoMatching.Chunk(frames, keys.masks(frames)));
-        List<VideoMatching.Chunk> outlines = keys.samTracks() ? masks : List.of();
+                segmenter.units(keys),
+                unit -> new VideoMatching.Chunk(unit, segmenter.key(proposer.proposals(keys), unit)));
+        // The masks of chunks are among what is kept of these.
+        List<VideoMatching.Chunk> windows = segmenter.storesChunks() ? List.of() : masks;
         VideoMatching.Sources sources = new VideoMatching.Sources(
                 ComputedList.of(keys.chunks(), chunk -> new VideoMatching.Chunk(chunk, keys.coarseFlow(chunk))),
                 masks,
                 () -> Stream.concat(
-                                ComputedList.of(keys.chunks(), keys::all).stream(),
-                                outlines.stream().map(stretch -> List.of(stretch.key())))
+                                ComputedList.of(keys.chunks(), chunk -> work.kept(proposer, chunk)).stream(),
+                                windows.stream().map(window -> List.of(window.key())))
                         .flatMap(List::stream)
                         .iterator());
-        Plan.Traits traits = keys.proposer().traits();
         return new VideoMatching(store)
                 .process(
                         video,
                         sources,
                         shots,
-                        keys.config().plan().matching(traits),
-                        traits,
+                        proposer.tracking().adapt(keys.config().matching()),
+                        proposer.tracking(),
                         progress.counting("frames matched", video.view().frames()));
     }
 
     /** A weaker proposer first meets its neighbour in the order, so that prompts see all that the others found together. */
-    private List<Track> combine(List<List<Track>> found, List<ChunkKeys> proposers, Plan plan, MaskSpill spill) {
-        boolean prompted = plan.has(Plan.Proposer.PROMPTS);
+    private List<Track> combine(List<List<Track>> found, List<Proposer> proposers, Plan plan, MaskSpill spill) {
         StepProgress frames = progress.tally("frames combined");
         Runnable alive = () -> frames.finished(0);
         List<List<Track>> all = new ArrayList<>(found);
-        if (prompted) {
-            try (VideoPrompts prompts = new VideoPrompts(video, store, progress)) {
-                all.set(0, new GivenMasks(prompts, video, store).process(all.get(0), spill, alive));
-            }
-        }
+        all.set(0, proposers.get(0).withGivenMasks(all.get(0), video, store, spill, progress));
         List<Track> tracks = all.get(all.size() - 1);
         for (int i = all.size() - 2; i >= 0; i--) {
-            TrackCombination.Masks preferred = prompted && i == 0
+            TrackCombination.Masks preferred = proposers.get(i).tracking().prompts()
                     ? TrackCombination.Masks.FIXED
                     : plan.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
             tracks = new TrackCombination(all.get(i), admitted(tracks, proposers.get(i)), preferred)
@@ -105,10 +102,10 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, StepProgress progr
         return tracks;
     }
 
-    private List<Track> admitted(List<Track> weak, ChunkKeys stronger) {
+    private List<Track> admitted(List<Track> weak, Proposer stronger) {
         View view = View.of(video, store);
         BitSet exclusive = new BitSet();
-        stronger.proposer().exclusiveFrames(stronger, store).stream()
+        stronger.exclusiveFrames(work.keys(), store).stream()
                 .flatMap(view::span)
                 .forEach(exclusive::set);
         return exclusive.isEmpty()
@@ -123,9 +120,8 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, StepProgress progr
     }
 
     /** @param unnamed whether a track has no class */
-    private MatchingResult named(MatchingResult matched, List<ChunkKeys> proposers, boolean unnamed) {
+    private MatchingResult named(MatchingResult matched, List<Proposer> proposers, boolean unnamed) {
         List<Proposer> naming = proposers.stream()
-                .map(ChunkKeys::proposer)
                 .filter(proposer -> !proposer.classes(store).isEmpty())
                 .toList();
         if (naming.isEmpty()) {

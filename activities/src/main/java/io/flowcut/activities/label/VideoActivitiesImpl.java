@@ -1,31 +1,23 @@
 package io.flowcut.activities.label;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.flowcut.activities.base.step.ActivityBoundary;
-import io.flowcut.activities.base.step.ChunkedRecords;
-import io.flowcut.activities.base.step.Lending;
-import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
-import io.flowcut.activities.propose.prompts.VideoPrompts;
-import io.flowcut.activities.segment.DetectionMasksStep;
-import io.flowcut.activities.segment.crf.CrfStep;
-import io.flowcut.activities.segment.crf.MaskRefiner;
-import io.flowcut.activities.segment.sam.BoxSegmenter;
-import io.flowcut.activities.segment.sam.SamRefiner;
-import io.flowcut.activities.segment.sam.SamStep;
+import io.flowcut.activities.propose.Proposers;
+import io.flowcut.activities.propose.api.Networks;
+import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Stage;
+import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
-import io.flowcut.activities.track.VideoMotion;
-import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.probe.VideoProber;
-import io.flowcut.workflows.config.CrfConfig;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.ChunkRequest;
+import io.flowcut.workflows.video.DeclaredStage;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities;
@@ -36,10 +28,7 @@ import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -49,12 +38,6 @@ public final class VideoActivitiesImpl implements VideoActivities {
     private final ArtifactStore store;
     private final Host host;
     private final Networks networks;
-
-    /** Refiners keep what depends on the size of the frames from chunk to chunk. With other settings, those of the last go. */
-    private final LoadingCache<CrfConfig, Lending<MaskRefiner>> refiners = Caffeine.newBuilder()
-            .maximumSize(1)
-            .executor(Runnable::run)
-            .build(config -> new Lending<>(() -> new MaskRefiner(config), refiner -> {}));
 
     public VideoActivitiesImpl(VideoProber prober, Host host, Networks networks) {
         this.prober = prober;
@@ -68,12 +51,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
         return ActivityBoundary.call(progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 VideoInfo info = prober.probe(source, progress);
-                if (source.prompts().isPresent()) {
-                    // Prompts that do not fit are refused before any work is done.
-                    try (VideoPrompts prompts = new VideoPrompts(info, store, progress)) {
-                        prompts.requireSomeIn(info.labelled());
-                    }
-                }
+                Proposers.check(info, store, progress);
                 return info.probedIn(time.seconds());
             }
         });
@@ -82,14 +60,11 @@ public final class VideoActivitiesImpl implements VideoActivities {
     @Override
     public ChunksMissing findMissing(ChunkSearch search) {
         return ActivityBoundary.call(progress -> {
-            List<ChunkKeys> all = networks.keys(search.video(), search.config());
-            Function<FrameRange, Stream<StepKey>> needed = chunk -> all.stream()
-                    .flatMap(keys -> search.refined()
-                            ? keys.within(chunk).stream().map(keys::masks)
-                            : keys.onHost(chunk).stream());
+            VideoWork work = VideoWork.of(search.video(), search.config(), networks);
+            Function<FrameRange, Stream<StepKey>> needed = search.refined() ? work::masks : work::ofFirstPass;
             List<FrameRange> chunks =
-                    search.refined() ? all.get(0).stretches() : all.get(0).chunks();
-            // A video that an earlier program began asks for as many stretches as it has chunks.
+                    search.refined() ? work.keys().windows() : work.keys().chunks();
+            // A video that an earlier program began asks for as many windows as it has chunks.
             int end = Math.min(search.end(), chunks.size());
             // Side by side, for each question may be a call to an object store.
             List<Integer> missing = IntStream.range(search.first(), end)
@@ -97,14 +72,10 @@ public final class VideoActivitiesImpl implements VideoActivities {
                     .filter(chunk -> !needed.apply(chunks.get(chunk)).allMatch(key -> store.has(key.hex())))
                     .boxed()
                     .toList();
-            List<StepStats> steps = search.config().plan().steps().stream()
-                    .map(step -> StepStats.timed(step.label(), 0)
-                            .with(all.stream()
-                                    .flatMap(keys -> keys.models(step).stream())
-                                    .distinct()
-                                    .toList()))
-                    .toList();
-            return new ChunksMissing(missing, steps);
+            return new ChunksMissing(
+                    missing,
+                    work.emptyStats(),
+                    declared(work.stages().stream().filter(stage -> stage.scope() == Stage.Scope.CHUNK)));
         });
     }
 
@@ -114,30 +85,38 @@ public final class VideoActivitiesImpl implements VideoActivities {
     }
 
     ObjectsFound findObjects(ChunkRequest video, StepProgress progress) {
-        ChunkKeys keys = networks.keys(video.video().view(), video.config(), Step.OBJECTS);
-        Shots shots = new Shots(store, keys.shots());
-        StepStats stats = shots.find(keys.ofChunks(), progress);
-        if (video.config().plan().proposesInWholeVideo()) {
-            stats = keys.proposer()
-                    .run(Step.OBJECTS, keys, keys.wholeVideo(), host, progress)
+        VideoWork work = VideoWork.of(video.video().view(), video.config(), networks);
+        VideoKeys keys = work.keys();
+        Shots shots = new Shots(store, keys);
+        StepStats stats = shots.find(progress);
+        if (work.stages().stream().anyMatch(stage -> stage.is(Step.OBJECTS))) {
+            stats = work.run(Step.OBJECTS.label(), keys.wholeVideo(), host, progress)
                     .plus(StepStats.timed(stats.step(), stats.seconds()));
-            Optional<Proposer> crowds = networks.crowds(video.config(), keys.proposer());
-            if (crowds.isPresent()) {
-                stats = stats.plus(
-                        crowds.get().run(Step.OBJECTS, keys.of(crowds.get()), keys.wholeVideo(), host, progress));
-            }
         }
+        List<Stage> open = work.stages().stream()
+                .filter(stage ->
+                        stage.scope() == Stage.Scope.VIDEO && !stage.is(Step.OBJECTS) && !isStored(stage, keys))
+                .toList();
         View view = View.of(video.video(), store);
-        return new ObjectsFound(shots.starts().stream().map(view::start).toList(), stats, hasPromptsToFollow(video));
+        return new ObjectsFound(
+                shots.starts().stream().map(view::start).toList(),
+                stats,
+                open.stream().anyMatch(stage -> stage.is(Step.PROMPTS)),
+                declared(open.stream()));
     }
 
-    private boolean hasPromptsToFollow(ChunkRequest video) {
-        if (!video.config().plan().has(Plan.Proposer.PROMPTS)) {
-            return false;
-        }
-        ChunkKeys keys = networks.keys(video.video().view(), video.config(), Step.PROMPTS);
-        return !keys.chunks().parallelStream()
-                .allMatch(chunk -> store.has(keys.proposals(chunk).hex()));
+    private boolean isStored(Stage stage, VideoKeys keys) {
+        return keys.chunks().parallelStream()
+                .allMatch(chunk -> stage.lastResult(keys, chunk)
+                        .filter(key -> store.has(key.hex()))
+                        .isPresent());
+    }
+
+    /** Those that a workflow does not know from its plan. */
+    private static List<DeclaredStage> declared(Stream<Stage> stages) {
+        return stages.filter(stage -> !stage.isReleased())
+                .map(stage -> new DeclaredStage(stage.name(), stage.queue()))
+                .toList();
     }
 
     @Override
@@ -147,82 +126,21 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     StepStats refineMasks(ChunkRequest chunk, StepProgress progress) {
         StepStats all = StepStats.timed(Step.CRF.label(), 0);
-        for (ChunkKeys keys : networks.keys(chunk.video(), chunk.config())) {
-            StepStats own = keys.within(chunk.frames()).stream()
-                    .filter(frames -> !isCloserLook(keys)
-                            || store.has(keys.proposals(frames).hex()))
-                    .map(frames -> keys.proposer().traits().keyFrames()
-                            ? segment(keys, frames, progress)
-                            : keys.samTracks()
-                                    ? outline(chunk, keys, progress)
-                                    : refine(chunk.video(), frames, keys, progress))
+        VideoWork work = VideoWork.of(chunk.video(), chunk.config(), networks);
+        VideoKeys keys = work.keys();
+        for (Proposer proposer : work.proposers()) {
+            Segmenter segmenter = proposer.segmenter();
+            StepStats own = segmenter.units(keys, chunk.frames()).stream()
+                    .filter(unit -> !proposer.mayBeSkipped()
+                            || store.has(proposer.key(keys, unit).hex()))
+                    .map(unit -> segmenter
+                            .run(proposer.proposals(keys), unit, host, progress)
+                            .with(segmenter.models()))
                     .reduce(StepStats.timed(all.step(), 0), StepStats::plus);
             // Each frame counts once, however many proposers it has.
             all = own.plus(StepStats.timed(all.step(), all.seconds()).with(all.models()));
         }
         return all;
-    }
-
-    private StepStats segment(ChunkKeys keys, FrameRange frames, StepProgress progress) {
-        Supplier<DetectionMasksStep> segmenting = () -> new DetectionMasksStep(
-                keys.video(),
-                keys.config().detector().tiles(),
-                host.videos().apply(keys.video()),
-                Records.open(store, keys.proposals(frames)),
-                keys.config()
-                        .plan()
-                        .sam(keys.proposer().traits())
-                        .map(name -> new BoxSegmenter(networks.runtime(), name)));
-        return host.runner()
-                .run(keys.refined(frames), frames, segmenting, store, progress)
-                .with(keys.models(Step.CRF));
-    }
-
-    private StepStats refine(VideoInfo video, FrameRange frames, ChunkKeys keys, StepProgress progress) {
-        CrfConfig crf = keys.config().plan().crf(keys.proposer().traits());
-        Lending<MaskRefiner> lending = refiners.get(crf);
-        Supplier<CrfStep> refining = () -> new CrfStep(
-                video,
-                crf,
-                host.videos().apply(video),
-                Records.open(store, keys.proposals(frames)),
-                (picture, masks) -> lending.with(refiner -> refiner.process(picture, masks)));
-        return host.runner().run(keys.refined(frames), frames, refining, store, progress);
-    }
-
-    private StepStats outline(ChunkRequest stretch, ChunkKeys keys, StepProgress progress) {
-        VideoInfo video = stretch.video();
-        FrameRange frames = stretch.frames();
-        List<FrameRange> chunks = keys.chunksOf(frames);
-        double refining = 0;
-        for (FrameRange chunk : chunks) {
-            refining += refine(video, chunk, keys, progress).seconds();
-        }
-        Function<IntConsumer, List<byte[]>> drawing = finished -> {
-            List<Integer> shots = new Shots(store, keys.shots()).starts();
-            try (FrameSource source = host.videos().apply(video);
-                    ChunkedRecords masks =
-                            new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::refined);
-                    ChunkedRecords tokens =
-                            new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::tokens);
-                    VideoMotion motion = new VideoMotion(
-                            new ChunkedRecords(frames.first(), store, chunks, chunk -> chunk, keys::coarseFlow));
-                    SamRefiner outliner = networks.sam(stretch.config().outline())) {
-                return new SamStep(
-                                video,
-                                source,
-                                masks,
-                                tokens,
-                                motion,
-                                keys.proposer().traits())
-                        .process(frames, shots, outliner, finished);
-            }
-        };
-        return host.runner()
-                .runWhole(keys.masks(frames), frames, SamStep.bytes(video, frames), drawing, store, progress)
-                .as(Step.CRF.label())
-                .plus(new StepStats(Step.CRF.label(), 0, 0, refining))
-                .with(keys.models(Step.CRF));
     }
 
     @Override
@@ -231,26 +149,19 @@ public final class VideoActivitiesImpl implements VideoActivities {
     }
 
     MatchingResult matchMasks(ChunkRequest video, StepProgress progress) {
-        List<ChunkKeys> all = networks.keys(video.video().view(), video.config());
-        all.stream().filter(VideoActivitiesImpl::isCloserLook).forEach(keys -> complete(keys, progress));
-        return new ProposerMatching(store, video.video(), progress).process(all);
+        VideoWork work = VideoWork.of(video.video().view(), video.config(), networks);
+        work.proposers().stream()
+                .filter(Proposer::mayBeSkipped)
+                .forEach(proposer -> catchUp(proposer, work.keys(), progress));
+        return new ProposerMatching(store, video.video(), work, progress).process();
     }
 
-    private static boolean isCloserLook(ChunkKeys keys) {
-        return keys.proposer() instanceof CrowdProposer;
-    }
-
-    /**
-     * Workers of 0.1.0 leave the closer look out of the steps that they take. Beginning the video again would not help, since they may get the
-     * same steps each time.
-     */
-    private void complete(ChunkKeys keys, StepProgress progress) {
-        keys.proposer().run(Step.OBJECTS, keys, keys.wholeVideo(), host, progress);
+    /** Does what older workers have left out. Beginning the video again would not help, since they may get the same steps each time. */
+    private void catchUp(Proposer proposer, VideoKeys keys, StepProgress progress) {
+        proposer.stages().forEach(stage -> stage.run(keys, keys.wholeVideo(), host, progress));
         StepProgress checked = progress.tally("chunks checked");
-        for (FrameRange chunk : keys.chunks()) {
-            if (!store.has(keys.refined(chunk).hex())) {
-                segment(keys, chunk, progress);
-            }
+        for (FrameRange unit : proposer.segmenter().units(keys)) {
+            proposer.segmenter().run(proposer.proposals(keys), unit, host, progress);
             checked.finished(0);
         }
     }

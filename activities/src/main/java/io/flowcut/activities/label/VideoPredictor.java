@@ -1,6 +1,8 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.propose.api.Networks;
+import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
@@ -60,12 +62,12 @@ public final class VideoPredictor {
     }
 
     public VideoResult process(VideoInfo video, StepProgress progress) {
-        ChunkKeys keys = networks.keys(video.view(), config, Step.PREDICT);
-        for (FrameRange frames : keys.chunks()) {
+        VideoWork work = VideoWork.of(video.view(), config, networks);
+        for (FrameRange frames : work.keys().chunks()) {
             ChunkRequest chunk = new ChunkRequest(video.view(), frames, config);
-            if (!keys.onHost(frames).stream().allMatch(key -> host.store().has(key.hex()))) {
+            if (!work.ofFirstPass(frames).allMatch(key -> host.store().has(key.hex()))) {
                 chunks.estimateFlow(chunk, progress);
-                chunks.propose(Step.PREDICT, chunk, progress);
+                chunks.run(Step.PREDICT.label(), chunk, progress);
             }
             videos.refineMasks(chunk, progress);
             // A step finishes its chunk when the worker stops, so this is where that is heard.
@@ -74,16 +76,6 @@ public final class VideoPredictor {
         ChunkRequest all = new ChunkRequest(video, new FrameRange(0, video.frames()), config);
         List<Integer> shots = videos.findObjects(all, progress).shots();
         MatchingResult matched = videos.matchMasks(all, progress);
-        return new VideoResult(
-                video,
-                matched.chunks(),
-                matched.tracks(),
-                matched.segments(),
-                matched.maskCount(),
-                matched.trackCount(),
-                matched.segmentCount(),
-                List.of(),
-                shots,
-                matched.naming());
+        return matched.of(video, List.of(), shots);
     }
 }

@@ -3,12 +3,14 @@ package io.flowcut.activities.shots;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.RecordStore;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.ListIterator;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Stores by chunks what is found by parts: shots, or pieces of long ones. It goes on at the first chunk that is missing. Not thread-safe. */
@@ -17,7 +19,8 @@ public final class PartWriter {
     private static final int MOST_FRAMES = 240;
 
     private final RecordStore store;
-    private final ListIterator<StoredChunk> open;
+    private final Function<FrameRange, StepKey> key;
+    private final ListIterator<FrameRange> open;
     private final List<FrameRange> parts;
     private final Deque<byte[]> found = new ArrayDeque<>();
     private final int missing;
@@ -27,16 +30,22 @@ public final class PartWriter {
      * @param chunks all chunks, in the order of the video
      * @param shots the first frame of each shot
      */
-    public PartWriter(RecordStore store, List<StoredChunk> chunks, List<Integer> shots, StepProgress progress) {
+    public PartWriter(
+            RecordStore store,
+            List<FrameRange> chunks,
+            Function<FrameRange, StepKey> key,
+            List<Integer> shots,
+            StepProgress progress) {
         this.store = store;
+        this.key = key;
         int stored = 0;
         StepProgress looked = progress.counting("chunks looked up", chunks.size());
-        while (stored < chunks.size() && store.has(chunks.get(stored).objects().hex())) {
+        while (stored < chunks.size() && store.has(key.apply(chunks.get(stored)).hex())) {
             looked.finished(++stored);
         }
-        int frames = chunks.get(chunks.size() - 1).frames().end();
+        int frames = chunks.get(chunks.size() - 1).end();
         open = chunks.listIterator(stored);
-        missing = stored == chunks.size() ? frames : chunks.get(stored).frames().first();
+        missing = stored == chunks.size() ? frames : chunks.get(stored).first();
         parts = IntStream.range(0, shots.size())
                 .mapToObj(shot -> shot(shots, shot, frames))
                 .flatMap(shot -> parts(shot).stream())
@@ -72,13 +81,13 @@ public final class PartWriter {
         found.addAll(records.subList(Math.max(0, missing - done), records.size()));
         done += records.size();
         while (open.hasNext()) {
-            StoredChunk chunk = open.next();
-            if (chunk.frames().size() > found.size()) {
+            FrameRange chunk = open.next();
+            if (chunk.size() > found.size()) {
                 open.previous();
                 return;
             }
-            store.write(chunk.objects().hex(), out -> {
-                for (int t = 0; t < chunk.frames().size(); t++) {
+            store.write(key.apply(chunk).hex(), out -> {
+                for (int t = 0; t < chunk.size(); t++) {
                     Records.append(out, found.removeFirst());
                 }
             });

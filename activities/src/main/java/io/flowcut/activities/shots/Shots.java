@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** The shots of a video, under their key in a store. No track reaches over a cut, whichever proposer found its objects. */
-public record Shots(RecordStore store, StepKey key) {
+public record Shots(RecordStore store, VideoKeys keys) {
     /** The name of the step that looks at a whole video, in statistics. */
     public static final String STEP = "objects";
 
@@ -24,15 +24,16 @@ public record Shots(RecordStore store, StepKey key) {
     }
 
     /** Finds and stores them, unless they are stored. */
-    public StepStats find(List<StoredChunk> chunks, StepProgress progress) {
-        int frames = chunks.get(chunks.size() - 1).frames().end();
+    public StepStats find(StepProgress progress) {
+        StepKey key = keys.shots();
+        int frames = keys.video().frames();
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             if (store.has(key.hex())) {
                 return new StepStats(STEP, 0, frames, time.seconds());
             }
             ShotChanges changes = new ShotChanges();
             StepProgress searched = progress.counting("frames searched for cuts", frames);
-            try (VideoRecords records = new VideoRecords(store, chunks, 0)) {
+            try (VideoRecords records = new VideoRecords(store, keys, 0)) {
                 for (int t = 0; t < frames; t++) {
                     changes.add(records.flow(), records.tokens());
                     searched.finished(t + 1);
@@ -52,7 +53,7 @@ public record Shots(RecordStore store, StepKey key) {
      * @throws io.flowcut.workflows.error.FlowCutException of type LostArtifact when they are gone
      */
     public List<Integer> starts() {
-        try (Records records = Records.open(store, key)) {
+        try (Records records = Records.open(store, keys.shots())) {
             IntBuffer starts = ByteBuffer.wrap(records.next()).asIntBuffer();
             return IntStream.range(0, starts.limit()).mapToObj(starts::get).toList();
         }

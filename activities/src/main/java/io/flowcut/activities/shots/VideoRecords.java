@@ -4,7 +4,6 @@ import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowPair;
-import java.util.List;
 
 /** Flow and tokens of a video, frame by frame. */
 public final class VideoRecords implements AutoCloseable {
@@ -12,9 +11,9 @@ public final class VideoRecords implements AutoCloseable {
     private final ChunkedRecords tokens;
 
     /** @param first the frame that is read first */
-    public VideoRecords(RecordStore store, List<StoredChunk> chunks, int first) {
-        flows = new ChunkedRecords(first, store, chunks, StoredChunk::frames, StoredChunk::coarseFlow);
-        tokens = new ChunkedRecords(first, store, chunks, StoredChunk::frames, StoredChunk::tokens);
+    public VideoRecords(RecordStore store, VideoKeys keys, int first) {
+        flows = keys.records(store, first, keys::coarseFlow);
+        tokens = keys.records(store, first, keys::tokens);
     }
 
     public FlowPair flow() {

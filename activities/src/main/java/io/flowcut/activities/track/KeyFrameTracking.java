@@ -14,7 +14,6 @@ import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.Plan;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -64,11 +63,11 @@ final class KeyFrameTracking {
     private int frames;
     private int tracked;
 
-    KeyFrameTracking(MatchingConfig config, Plan.Traits traits, MaskSpill spill) {
+    KeyFrameTracking(MatchingConfig config, TrackingRules rules, MaskSpill spill) {
         this.config = config;
         this.spill = spill;
-        builder = new TrackBuilder(config, traits, spill);
-        prompts = traits.output() == Plan.Output.PROMPTS;
+        builder = new TrackBuilder(config, rules, spill);
+        prompts = rules.prompts();
         given = new TrackSheet(spill);
     }
 

@@ -11,7 +11,6 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +22,7 @@ import java.util.function.Supplier;
 final class ShotTracking implements AutoCloseable {
     private final View view;
     private final MatchingConfig config;
-    private final Plan.Traits traits;
+    private final TrackingRules rules;
     private final MaskSpill spill;
     private final ChunkedRecords records;
     private final VideoMotion motions;
@@ -47,14 +46,14 @@ final class ShotTracking implements AutoCloseable {
     ShotTracking(
             View view,
             MatchingConfig config,
-            Plan.Traits traits,
+            TrackingRules rules,
             MaskSpill spill,
             ChunkedRecords records,
             Supplier<VideoMotion> motions,
             Consumer<Segment> sink) {
         this.view = view;
         this.config = config;
-        this.traits = traits;
+        this.rules = rules;
         this.spill = spill;
         this.records = records;
         this.motions = motions.get();
@@ -66,7 +65,7 @@ final class ShotTracking implements AutoCloseable {
     /** Takes the next shot. */
     void process(FrameRange shot, StepProgress progress) {
         segments.cut();
-        if (traits.keyFrames()) {
+        if (rules.keyFrames()) {
             fromKeyFrames(shot, progress);
         } else {
             fromAllFrames(shot, progress)
@@ -90,7 +89,7 @@ final class ShotTracking implements AutoCloseable {
 
     private List<Track> fromAllFrames(FrameRange shot, StepProgress progress) {
         FrameObjectsCodec codec = new FrameObjectsCodec();
-        TrackBuilder builder = new TrackBuilder(config, traits, spill);
+        TrackBuilder builder = new TrackBuilder(config, rules, spill);
         for (int t = shot.first(); t < shot.end(); t++) {
             FrameObjects frame = usable(codec.decode(records.next()));
             segments.add(frame);
@@ -105,7 +104,7 @@ final class ShotTracking implements AutoCloseable {
 
     private void fromKeyFrames(FrameRange shot, StepProgress progress) {
         KeyFrameCodec codec = new KeyFrameCodec();
-        KeyFrameTracking tracking = new KeyFrameTracking(config, traits, spill);
+        KeyFrameTracking tracking = new KeyFrameTracking(config, rules, spill);
         for (int t = shot.first(); t < shot.end(); t++) {
             tracking.add(codec.decode(records.next()).map(this::usable), motions.next());
             progress.finished(t + 1);

@@ -11,7 +11,6 @@ import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.track.Tracklet.Sighting;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.Plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -71,12 +70,12 @@ public final class TrackBuilder {
      * @param config masks of a score that is too low for it are left out by the caller
      * @param spill takes the masks of the tracks
      */
-    public TrackBuilder(MatchingConfig config, Plan.Traits traits, MaskSpill spill) {
+    public TrackBuilder(MatchingConfig config, TrackingRules rules, MaskSpill spill) {
         this.spill = spill;
         this.config = config;
-        joinsParts = traits.yieldsParts() && config.relinkGap() > 0;
-        power = traits.scorePower();
-        rigid = traits.keyFrames();
+        joinsParts = rules.joinsParts() && config.relinkGap() > 0;
+        power = rules.scorePower();
+        rigid = rules.keyFrames();
     }
 
     /**

@@ -13,7 +13,6 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
@@ -72,7 +71,7 @@ public final class VideoMatching {
             Sources sources,
             List<Integer> shots,
             MatchingConfig config,
-            Plan.Traits traits,
+            TrackingRules rules,
             StepProgress progress) {
         Sha256 masks = new Sha256();
         sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
@@ -81,7 +80,7 @@ public final class VideoMatching {
                 .input(video.source().videoId())
                 .config(config)
                 .hex();
-        return stored(video, key, () -> compute(video, sources, shots, config, traits, progress));
+        return stored(video, key, () -> compute(video, sources, shots, config, rules, progress));
     }
 
     /**
@@ -161,7 +160,7 @@ public final class VideoMatching {
             Sources sources,
             List<Integer> shots,
             MatchingConfig config,
-            Plan.Traits traits,
+            TrackingRules rules,
             StepProgress progress) {
         View view = View.of(video, store);
 
@@ -170,7 +169,7 @@ public final class VideoMatching {
                 ShotTracking tracking = new ShotTracking(
                         view,
                         config,
-                        traits,
+                        rules,
                         spill,
                         records(sources.masks()),
                         () -> new VideoMotion(records(sources.coarseFlow())),
@@ -182,7 +181,7 @@ public final class VideoMatching {
                         progress);
             }
             List<Track> tracks = tracking.finish();
-            Counts counts = traits.keyFrames()
+            Counts counts = rules.keyFrames()
                     ? pair(video, tracks, shots, config, writer, progress)
                     : new Counts(tracking.masks(), tracks.size(), writer.count());
             // What the tracks were made from is kept as long as they are.

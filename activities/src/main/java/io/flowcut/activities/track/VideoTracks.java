@@ -55,6 +55,11 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
         return tracks;
     }
 
+    /** Whether a track has a mask that a person gave as a prompt, and so counts as checked. */
+    public static boolean isGiven(VideoInfo video, Track track) {
+        return video.source().prompts().isPresent() && track.score() == 1;
+    }
+
     /** Hands over one track after the other. The list of its masks is not to be kept. */
     public static void forEach(
             ArtifactStore store, VideoResult video, StepProgress progress, Consumer<Track> consumer) {

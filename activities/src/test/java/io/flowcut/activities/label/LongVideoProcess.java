@@ -22,6 +22,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.propose.motion.MotionProposer;
 import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
@@ -123,7 +124,7 @@ final class LongVideoProcess {
                 store.put("application/json", new byte[0]),
                 List.of());
         MatchingResult found = new VideoMatching(store)
-                .process(info, sources, List.of(0), config.matching(), MotionProposer.TRAITS, UNHEARD);
+                .process(info, sources, List.of(0), config.matching(), MotionProposer.TRACKING, UNHEARD);
         return new VideoResult(
                 info,
                 found.chunks(),

@@ -14,7 +14,6 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.Plan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyFrameTrackingTest {
-    private static final Plan.Traits DETECTOR = new Plan.Traits(true, false, 1, false, Plan.Output.KEY_FRAME_BOXES);
+    private static final TrackingRules DETECTOR = TrackingRules.KEY_FRAMES;
     private static final Embedding RED = Embedding.of(new float[] {1, 0.3f});
     private static final Embedding BLUE = Embedding.of(new float[] {0.3f, 1});
     private static final int STRIDE = 4;

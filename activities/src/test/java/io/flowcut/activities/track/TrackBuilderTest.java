@@ -15,7 +15,6 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TrackBuilderTest {
-    private static final Plan.Traits IN_PARTS = new Plan.Traits(true, false, 1, true);
+    private static final TrackingRules IN_PARTS = TrackingRules.EVERY_FRAME.joiningParts();
 
     private static List<Track> track(int frames, IntFunction<FrameObjects> masks, IntFunction<FlowPair> flow) {
         return track(MatchingConfig.DEFAULT, frames, masks, flow);
@@ -159,7 +158,7 @@ class TrackBuilderTest {
     @Test
     void instancesOfATrainedModelAreNotJoinedAsParts() {
         TrackBuilder builder =
-                new TrackBuilder(MatchingConfig.DEFAULT, new Plan.Traits(true, false, 1, false), MaskSpill.temporary());
+                new TrackBuilder(MatchingConfig.DEFAULT, TrackingRules.EVERY_FRAME, MaskSpill.temporary());
         for (int t = 0; t < 14; t++) {
             builder.add(
                     t < 3

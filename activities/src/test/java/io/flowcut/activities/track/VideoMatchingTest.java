@@ -18,7 +18,6 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -172,6 +171,12 @@ class VideoMatchingTest {
                         .toList(),
                 chunks.stream().map(Chunk::masks).toList());
         return new VideoMatching(store)
-                .process(video, sources, List.of(0), config, new Plan.Traits(true, false, 2, true), progress);
+                .process(
+                        video,
+                        sources,
+                        List.of(0),
+                        config,
+                        TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2),
+                        progress);
     }
 }

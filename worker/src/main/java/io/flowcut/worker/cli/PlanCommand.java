@@ -5,10 +5,11 @@ import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.label.Networks;
-import io.flowcut.activities.label.Proposer;
+import io.flowcut.activities.label.RunPlan;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.propose.api.Networks;
+import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.RunSummary;
@@ -112,15 +113,13 @@ final class PlanCommand extends BaseCommand {
 
     private int printSteps() {
         FlowCutConfig given;
-        List<Plan.Traits> traits;
+        RunPlan run;
         try (WorkFolder work = new WorkFolder()) {
             given = loadWithModel(
                     config, List.of(), storage -> storage.options(work.path().toString()));
             try (ModelRuntime runtime = new ModelRuntime(given.models().open(), "cpu", 0);
                     AnyFiles files = new AnyFiles(given.storage().options(""))) {
-                traits = Networks.of(runtime, Architectures.TRAINABLE, files).proposers(given.pipeline()).stream()
-                        .map(Proposer::traits)
-                        .toList();
+                run = RunPlan.of(given.pipeline(), Networks.of(runtime, Architectures.TRAINABLE, files));
             }
         }
         Plan plan = given.pipeline().plan();
@@ -132,14 +131,12 @@ final class PlanCommand extends BaseCommand {
         terminal()
                 .printf(
                         "objects are proposed by %s, with %s masks%n",
-                        proposer, traits.stream().allMatch(Plan.Traits::fineMasks) ? "fine" : "coarse");
+                        proposer, run.segmenters().allMatch(Segmenter::getsFineMasks) ? "fine" : "coarse");
         List<Object> steps = new ArrayList<>();
         for (Plan.Step step : plan.steps()) {
             terminal().printf("%s, on the queue %s%n", step.label(), plan.queue(step));
             Map<String, Object> settings = new LinkedHashMap<>();
-            traits.stream()
-                    .flatMap(one -> plan.settings(step, one).stream())
-                    .distinct()
+            run.settings(step)
                     .forEach(part -> schema.sections(part)
                             .forEach((section, values) -> values.forEach((name, value) -> {
                                 Object asked =

@@ -9,7 +9,7 @@ import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.propose.prompts.GivenMasks;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.video.Box;
@@ -60,7 +60,7 @@ public final class VideoSection {
         this.shots = video.shots();
         this.tracks = tracks;
         tracks.stream()
-                .filter(track -> GivenMasks.isGiven(info, track))
+                .filter(track -> VideoTracks.isGiven(info, track))
                 .forEach(track -> classes.put(track.id(), givenClass(track)));
         corrections.tracks().forEach(checked -> classes.put(checked.track().id(), checked.category()));
         overlays = new MasksByFrame<>(tracks, Track::masks);

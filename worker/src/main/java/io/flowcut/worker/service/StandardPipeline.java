@@ -8,8 +8,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.ChunkActivitiesImpl;
 import io.flowcut.activities.label.ClassActivitiesImpl;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
-import io.flowcut.activities.label.Host;
-import io.flowcut.activities.label.Networks;
+import io.flowcut.activities.label.RunPlan;
 import io.flowcut.activities.label.VideoActivitiesImpl;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.encoder.Encoder;
@@ -23,6 +22,7 @@ import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.training.TrainingActivitiesImpl;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.experiments.TrackingServer;
@@ -31,6 +31,7 @@ import io.flowcut.activities.training.run.DatasetReader;
 import io.flowcut.activities.training.run.LegTrainer.LegLength;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.RecentFrames;
 import io.flowcut.activities.video.SharedDecoders;
 import io.flowcut.activities.video.WorkingFrames;
@@ -149,8 +150,9 @@ public class StandardPipeline implements Pipeline {
                                     + runtime.describe(networks.trained().check(name))
                             : describe(runtime, name, ModelCard.Kind.DETECTOR));
         }
-        networks.proposers(run).stream()
-                .flatMap(proposer -> run.plan().sam(proposer.traits()).stream())
+        RunPlan.of(run, networks)
+                .segmenters()
+                .flatMap(segmenter -> segmenter.sam().stream())
                 .distinct()
                 .forEach(sam -> log.info(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
         if (run.prediction().named()) {

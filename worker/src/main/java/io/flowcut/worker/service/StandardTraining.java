@@ -1,8 +1,6 @@
 package io.flowcut.worker.service;
 
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.label.Host;
-import io.flowcut.activities.label.Networks;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ComputeDevice;
@@ -14,8 +12,9 @@ import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.Trainable;
+import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.propose.model.TrainedModels;
+import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.activities.training.input.LabelledVideos;
@@ -27,6 +26,7 @@ import io.flowcut.activities.training.rounds.ValidationSamples;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.training.session.DjlTrainingSession;
 import io.flowcut.activities.training.session.TrainingSession;
+import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.ModelsConfig;
 import io.flowcut.workflows.ArtifactRef;

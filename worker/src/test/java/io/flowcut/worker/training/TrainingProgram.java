@@ -1,10 +1,10 @@
 package io.flowcut.worker.training;
 
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.label.Host;
-import io.flowcut.activities.label.Networks;
+import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.testing.FakeTraining;
 import io.flowcut.activities.training.run.TrainingBackend;
+import io.flowcut.activities.video.Host;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.config.ModelsConfig;

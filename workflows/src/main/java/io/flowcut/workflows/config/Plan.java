@@ -4,19 +4,13 @@ import io.flowcut.workflows.TaskQueues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides what a run does with each video: which steps run, on which queue, and with which settings. Workflows and activities both
- * follow it, and {@code flowcut plan} prints it.
+ * The steps of a run that workers of every release know, and their queues. Workflows and activities both follow it. What these steps compute, and
+ * any further stage, is declared by the proposers themselves.
  */
 public record Plan(PipelineConfig config) {
-    /** The longer side of the optical flow that only finds shots and matches masks: twice that of the grid on which flow is stored. */
-    private static final int COARSE_FLOW_SIDE = 214;
-
-    private static final String SAM_FOR_BOXES = "sam2.1-hiera-tiny";
-
     /** The steps in their order. */
     public enum Step {
         PROBE,
@@ -58,37 +52,6 @@ public record Plan(PipelineConfig config) {
         }
     }
 
-    /**
-     * All that the other steps know of a proposer.
-     *
-     * @param fineMasks whether the cells of its masks are a few pixels wide, and not whole tokens
-     * @param coarseFlow whether flow may be estimated at a small size
-     * @param scorePower the power of the mean score of a track's masks that comes closest to their IoU
-     * @param yieldsParts whether two of its objects may be parts of one, which tracking then joins
-     */
-    public record Traits(boolean fineMasks, boolean coarseFlow, int scorePower, boolean yieldsParts, Output output) {
-        /** Of a proposer that gives masks in every frame. */
-        public Traits(boolean fineMasks, boolean coarseFlow, int scorePower, boolean yieldsParts) {
-            this(fineMasks, coarseFlow, scorePower, yieldsParts, Output.GRID_MASKS);
-        }
-
-        public boolean keyFrames() {
-            return output != Output.GRID_MASKS;
-        }
-    }
-
-    /** What a proposer gives, and in which frames. */
-    public enum Output {
-        /** Masks on a coarse grid in every frame, which the CRF refines. */
-        GRID_MASKS,
-        /** Masks that stay as they are. */
-        KEY_FRAME_MASKS,
-        /** Boxes, which get their masks from SAM. */
-        KEY_FRAME_BOXES,
-        /** Boxes and masks that a person vouches for, so that none is left out. */
-        PROMPTS
-    }
-
     /** Those that find objects, the strongest first. A weaker one adds only what the stronger ones lack. */
     public List<Proposer> proposers() {
         PromptsConfig prompts = config.prompts();
@@ -106,14 +69,6 @@ public record Plan(PipelineConfig config) {
             all.add(own);
         }
         return all;
-    }
-
-    /** The one that takes a step; the strongest for a step that all share. */
-    public Proposer proposer(Step step) {
-        return proposers().stream()
-                .filter(one -> one.steps.contains(step) || (one == Proposer.MOTION && step == Step.OBJECTS))
-                .findFirst()
-                .orElse(proposers().get(0));
     }
 
     public boolean has(Proposer proposer) {
@@ -164,17 +119,6 @@ public record Plan(PipelineConfig config) {
         return config.outline().byNetwork() && hasOwnMethod();
     }
 
-    /** The SAM that the masks need, by its name in the model cache. */
-    public Optional<String> sam(Traits traits) {
-        Optional<String> named =
-                Optional.of(config.outline()).filter(OutlineConfig::byNetwork).map(OutlineConfig::model);
-        return switch (traits.output()) {
-            case GRID_MASKS -> named;
-            case KEY_FRAME_MASKS -> Optional.empty();
-            case KEY_FRAME_BOXES, PROMPTS -> named.or(() -> Optional.of(SAM_FOR_BOXES));
-        };
-    }
-
     /** How a video is divided for the step that makes its masks. */
     public ChunkConfig windows(int frames) {
         return samTracks() ? config.outline().stretches(config.chunk(), frames) : config.chunk();
@@ -217,70 +161,10 @@ public record Plan(PipelineConfig config) {
         return gpu ? TaskQueues.GPU : TaskQueues.CPU;
     }
 
-    /** The sections of the settings that a step reads, as it gets them for a proposer. */
-    public List<Record> settings(Step step, Traits traits) {
-        return switch (step) {
-            case PROBE -> List.of(footage(config.footage()));
-            case FLOW -> List.of(flow(traits));
-            case TOKENS, EMBEDDINGS -> List.of();
-            case FEATURES -> List.of(config.features());
-            case NCUT -> List.of(config.ncut());
-            case PREDICT -> List.of(config.prediction());
-            case DETECT ->
-                filtersDetections() ? List.of(config.detector(), config.classes()) : List.of(config.detector());
-            case OBJECTS -> proposesInWholeVideo() ? List.of(config.features(), config.instances()) : List.of();
-            case PROMPTS -> List.of(config.prompts());
-            case CRF ->
-                traits.keyFrames()
-                        ? sam(traits).<Record>map(OutlineConfig::new).stream().toList()
-                        : List.of(crf(traits), config.outline());
-            case MATCHING -> List.of(matching(traits));
-            case CLASSES -> List.of(config.classes());
-        };
-    }
-
     /** Slow motion is not looked for if the user has chosen the stride, or if the proposer needs no motion. */
     public FootageConfig footage(FootageConfig ofVideo) {
         return config.flow().stride() > 1 || !(has(Proposer.MOTION) || has(Proposer.CUTS))
                 ? ofVideo.withoutAutoStride()
                 : ofVideo;
-    }
-
-    /** Every prompt belongs to a track, however short that is. */
-    public MatchingConfig matching(Traits traits) {
-        MatchingConfig matching = config.matching();
-        return traits.output() == Output.PROMPTS
-                ? new MatchingConfig(MatchingConfig.DEFAULT.maxGap(), matching.minIou(), matching.relinkGap(), 1, 0, 0)
-                : matching;
-    }
-
-    public FlowConfig flow(Traits traits) {
-        FlowConfig flow = config.flow();
-        return traits.coarseFlow() && proposers().size() == 1 && !flow.byNetwork()
-                ? new FlowConfig(flow.model(), flow.stride(), Math.min(flow.maxSide(), COARSE_FLOW_SIDE))
-                : flow;
-    }
-
-    /**
-     * The paper's settings are made to move a border by a whole token. Fine masks keep more of their thin parts, in less time, with a
-     * bilateral kernel that reaches less far and without the Gaussian one.
-     */
-    public CrfConfig crf(Traits traits) {
-        CrfConfig crf = config.crf();
-        if (!traits.fineMasks()) {
-            return crf;
-        }
-        return new CrfConfig(
-                crf.enabled(),
-                crf.iterations(),
-                crf.confidence(),
-                crf.gaussianSxy(),
-                0,
-                0.3 * crf.bilateralSxy(),
-                2 * crf.bilateralSrgb(),
-                crf.bilateralCompat(),
-                crf.minIou(),
-                crf.maxSide(),
-                crf.minScore());
     }
 }

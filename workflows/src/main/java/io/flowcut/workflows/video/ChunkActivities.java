@@ -50,4 +50,12 @@ public interface ChunkActivities {
      */
     @ActivityMethod
     StepStats followPrompts(ChunkRequest video);
+
+    /**
+     * Runs a stage of any other proposer. The activities above run the stages that workers of earlier releases know.
+     *
+     * @param frames a chunk of the view, or all of it
+     */
+    @ActivityMethod
+    StepStats runStage(DeclaredStage stage, ChunkRequest frames);
 }

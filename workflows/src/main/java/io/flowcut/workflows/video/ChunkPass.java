@@ -30,6 +30,7 @@ final class ChunkPass {
     private final int first;
     private final Set<Integer> missing = new HashSet<>();
     private List<StepStats> stored = List.of();
+    private List<DeclaredStage> stages = List.of();
     private int lookedUpTo;
 
     /**
@@ -55,6 +56,12 @@ final class ChunkPass {
         lookedUpTo = first;
     }
 
+    /** Takes a chunk through the steps of a pass. */
+    interface Work {
+        /** @param done is told of each step */
+        void run(ChunkRequest chunk, List<DeclaredStage> stages, Consumer<StepStats> done);
+    }
+
     ChunkProgress progress() {
         return progress;
     }
@@ -66,13 +73,11 @@ final class ChunkPass {
     /**
      * Works on the chunks that are missing.
      *
-     * @param work takes a chunk through the steps, and tells {@link #progress} of each
      * @return the first chunk that was not begun, because the history is full; the number of chunks when all are done
      */
-    int run(Consumer<ChunkRequest> work) {
-
+    int run(Work work) {
         return new ChunkWindow(chunks(), cut.parallelism()).run(first, this::isMissing, chunk -> {
-            work.accept(new ChunkRequest(info, frames(chunk), config));
+            work.run(new ChunkRequest(info, frames(chunk), config), stages, progress::note);
             progress.passed(chunk);
             status.show();
         });
@@ -108,6 +113,8 @@ final class ChunkPass {
         steps.forEach(step -> names.add(step.label()));
         if (steps.contains(Step.FLOW)) {
             names.add(Step.TOKENS.label());
+            stages = found.stages();
+            stages.forEach(stage -> names.add(stage.name()));
         }
         stored = found.steps().stream()
                 .filter(step -> names.contains(step.step()))

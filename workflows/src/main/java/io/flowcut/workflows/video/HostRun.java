@@ -24,6 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs the steps of a chunk on one host, where they hand their results to each other. When the host is lost, they begin again on
@@ -52,21 +53,25 @@ final class HostRun {
     }
 
     /** The steps before objects are found. */
-    void process(ChunkRequest chunk) {
+    void process(ChunkRequest chunk, List<DeclaredStage> stages) {
         run(
                 chunk,
-                (queues, done) -> runSteps(chunk, queues, done),
+                (queues, done) -> {
+                    runSteps(chunk, step -> queues.apply(chunk.config().plan().queue(step)), done);
+                    stages.forEach(stage -> done.accept(runStage(stage, chunk, queues)));
+                },
                 e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()),
                 stats);
     }
 
-    /** Outlines by a network. They read the store alone, and what that has lost no other host has. */
-    void outline(ChunkRequest stretch) {
+    /** Masks by SAM. They read the store alone, and what that has lost no other host has. */
+    void segment(ChunkRequest window) {
         run(
-                stretch,
-                (queues, done) -> done.accept(stubs.outlining(queues.apply(Step.CRF))
-                        .to(summary("Segment with SAM", stretch))
-                        .refineMasks(stretch)),
+                window,
+                (queues, done) -> done.accept(
+                        stubs.outlining(queues.apply(window.config().plan().queue(Step.CRF)))
+                                .to(summary("Segment with SAM", window))
+                                .refineMasks(window)),
                 HostRun::isHostLost,
                 step -> stats.accept(step.as(Step.CRF.label())));
     }
@@ -75,17 +80,36 @@ final class HostRun {
     void followPrompts(ChunkRequest video) {
         run(
                 video,
-                (queues, done) -> done.accept(stubs.anyHost(queues.apply(Step.PROMPTS))
-                        .to("Follow the prompts")
-                        .followPrompts(video)),
+                (queues, done) -> done.accept(
+                        stubs.anyHost(queues.apply(video.config().plan().queue(Step.PROMPTS)))
+                                .to("Follow the prompts")
+                                .followPrompts(video)),
                 HostRun::isHostLost,
                 step -> stats.accept(step.as(Step.PROMPTS.label())));
     }
 
-    /** @param again whether another host may do better, also for what was lost from a scratch folder */
+    /** A stage on the whole video, which goes on in the same way. */
+    void process(DeclaredStage stage, ChunkRequest video) {
+        run(
+                video,
+                (queues, done) -> done.accept(runStage(stage, video.ofView(), queues)),
+                HostRun::isHostLost,
+                step -> stats.accept(step.as(stage.name())));
+    }
+
+    private StepStats runStage(DeclaredStage stage, ChunkRequest frames, UnaryOperator<String> queues) {
+        return stubs.anyHost(queues.apply(stage.queue()))
+                .to(summary("Run the stage " + stage.name(), frames))
+                .runStage(stage, frames);
+    }
+
+    /**
+     * @param steps is told which queue takes the place of each planned one
+     * @param again whether another host may do better, also for what was lost from a scratch folder
+     */
     private void run(
             ChunkRequest chunk,
-            BiConsumer<Function<Step, String>, Consumer<StepStats>> steps,
+            BiConsumer<UnaryOperator<String>, Consumer<StepStats>> steps,
             Predicate<ActivityFailure> again,
             Consumer<StepStats> noted) {
         PipelineConfig config = chunk.config();
@@ -95,11 +119,7 @@ final class HostRun {
             boolean lastResort = maxPreemptions > 0 && start > maxPreemptions;
             List<StepStats> done = new ArrayList<>();
             try {
-                steps.accept(
-                        step -> lastResort
-                                ? TaskQueues.ON_DEMAND
-                                : config.plan().queue(step),
-                        done::add);
+                steps.accept(planned -> lastResort ? TaskQueues.ON_DEMAND : planned, done::add);
                 done.forEach(noted);
                 return;
             } catch (ActivityFailure e) {

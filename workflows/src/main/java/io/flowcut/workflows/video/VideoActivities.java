@@ -27,13 +27,18 @@ public interface VideoActivities {
      * What a search did not find.
      *
      * @param chunks ascending
-     * @param steps the steps of a chunk with their models, without frames; the last one is crf
+     * @param steps the steps of a chunk with their models, without frames
+     * @param stages what else is to be run on a missing chunk, in order
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record ChunksMissing(List<Integer> chunks, List<StepStats> steps) {
+    record ChunksMissing(
+            List<Integer> chunks,
+            List<StepStats> steps,
+            @Added List<DeclaredStage> stages) {
         public ChunksMissing {
             chunks = List.copyOf(chunks);
             steps = List.copyOf(steps);
+            stages = stages == null ? List.of() : List.copyOf(stages);
         }
     }
 
@@ -59,6 +64,12 @@ public interface VideoActivities {
             naming = naming == null ? Optional.empty() : naming;
         }
 
+        /** The result of a video with these tracks. */
+        public VideoResult of(VideoInfo video, List<StepStats> steps, List<Integer> shots) {
+            return new VideoResult(
+                    video, chunks, tracks, segments, maskCount, trackCount, segmentCount, steps, shots, naming);
+        }
+
         public MatchingResult with(StepStats other) {
             return new MatchingResult(chunks, tracks, segments, maskCount, trackCount, segmentCount, other, naming);
         }
@@ -81,12 +92,17 @@ public interface VideoActivities {
      *
      * @param shots the first frame of each shot, ascending
      * @param promptsToFollow whether the step of the prompts has to run; it needs a GPU, and this one does not
+     * @param stages what else is still to be run on the whole video, in order
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record ObjectsFound(
-            List<Integer> shots, StepStats stats, @Added boolean promptsToFollow) {
+            List<Integer> shots,
+            StepStats stats,
+            @Added boolean promptsToFollow,
+            @Added List<DeclaredStage> stages) {
         public ObjectsFound {
             shots = List.copyOf(shots);
+            stages = stages == null ? List.of() : List.copyOf(stages);
         }
     }
 

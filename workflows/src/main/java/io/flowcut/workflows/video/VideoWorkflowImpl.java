@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -138,9 +137,10 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         status.stage("chunks");
         ChunkRequest all = new ChunkRequest(info, new FrameRange(0, info.frames()), config);
         if (!state.objectsFound()) {
-            state = pass(request, state, config.plan().onHost(), length -> config.chunk(), stubs, (chunk, done) -> {
-                new HostRun(stubs, status, done::note).process(chunk);
-            });
+            state = pass(
+                    request, state, config.plan().onHost(), length -> config.chunk(), stubs, (chunk, stages, done) -> {
+                        new HostRun(stubs, status, done).process(chunk, stages);
+                    });
             status.stage("objects");
             status.awaitRunning();
             ObjectsFound found = stubs.video()
@@ -150,6 +150,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             if (found.promptsToFollow()) {
                 new HostRun(stubs, status, followed::add).followPrompts(all);
             }
+            found.stages().forEach(stage -> new HostRun(stubs, status, followed::add).process(stage, all));
             state = state.with(found, followed);
         }
         status.stage("masks");
@@ -160,17 +161,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         MatchingResult matching = stubs.video().to("Match masks into tracks").matchMasks(all);
         List<StepStats> stats = new ArrayList<>(state.stats());
         stats.add(matching.stats());
-        VideoResult matched = new VideoResult(
-                info,
-                matching.chunks(),
-                matching.tracks(),
-                matching.segments(),
-                matching.maskCount(),
-                matching.trackCount(),
-                matching.segmentCount(),
-                stats,
-                state.shots(),
-                matching.naming());
+        VideoResult matched = matching.of(info, stats, state.shots());
         return config.plan().steps().contains(Step.CLASSES) ? name(matched, config, stubs) : matched;
     }
 
@@ -200,13 +191,13 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                     List.of(Step.CRF),
                     config.plan()::windows,
                     stubs,
-                    (stretch, done) -> new HostRun(stubs, status, done::note).outline(stretch));
+                    (window, stages, done) -> new HostRun(stubs, status, done).segment(window));
         }
         ActivityStubs<VideoActivities> refining =
                 outline.byNetwork() ? stubs.outlining(config.plan().queue(Step.CRF)) : stubs.video();
-        return pass(request, from, List.of(Step.CRF), length -> config.chunk(), stubs, (chunk, done) -> {
+        return pass(request, from, List.of(Step.CRF), length -> config.chunk(), stubs, (chunk, stages, done) -> {
             status.awaitRunning();
-            done.note(refining.to(VideoStubs.summary("Refine masks", chunk)).refineMasks(chunk));
+            done.accept(refining.to(VideoStubs.summary("Refine masks", chunk)).refineMasks(chunk));
         });
     }
 
@@ -217,7 +208,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             List<Step> steps,
             IntFunction<ChunkConfig> cut,
             VideoStubs stubs,
-            BiConsumer<ChunkRequest, ChunkProgress> work) {
+            ChunkPass.Work work) {
         VideoCheckpoint distinct = withoutRepeats(from);
         frames = distinct.info().frames();
         ChunkPass pass = new ChunkPass(
@@ -225,7 +216,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         ChunkProgress done = pass.progress();
         progress = done;
         status.show();
-        int next = pass.run(chunk -> work.accept(chunk, done));
+        int next = pass.run(work);
         VideoCheckpoint state =
                 new VideoCheckpoint(from.info(), next, done.stats(), status.startedMillis(), from.shots());
         if (next < pass.chunks()) {

@@ -15,6 +15,7 @@ import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.ChunkActivities;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.ChunkRequest;
+import io.flowcut.workflows.video.DeclaredStage;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities;
 import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
@@ -69,6 +70,8 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     private final AtomicInteger names = new AtomicInteger();
     private volatile Behaviour behaviour = call -> {};
     private volatile int lines = Integer.MAX_VALUE;
+    private volatile List<DeclaredStage> chunkStages = List.of();
+    private volatile List<DeclaredStage> videoStages = List.of();
     private volatile String host = HOST;
     private volatile String folder = "file:/videos/";
     private volatile String content = "1".repeat(64);
@@ -97,6 +100,13 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
 
     public FakeSteps behave(Behaviour wanted) {
         behaviour = wanted;
+        return this;
+    }
+
+    /** Has a proposer that no workflow knows. */
+    public FakeSteps declaring(DeclaredStage ofChunk, DeclaredStage ofVideo) {
+        chunkStages = List.of(ofChunk);
+        videoStages = List.of(ofVideo);
         return this;
     }
 
@@ -198,7 +208,8 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
                 missing(search, search.refined() ? refined : moved),
                 search.config().plan().ofChunk().stream()
                         .map(step -> new StepStats(step.label(), 0, 0, 0))
-                        .toList());
+                        .toList(),
+                chunkStages);
     }
 
     private static List<Integer> missing(ChunkSearch search, Set<Integer> there) {
@@ -238,12 +249,18 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         return new ObjectsFound(
                 List.of(0),
                 chunkStep("objects", video),
-                video.config().prompts().given());
+                video.config().prompts().given(),
+                videoStages);
     }
 
     @Override
     public StepStats followPrompts(ChunkRequest video) {
         return chunkStep("prompts", video);
+    }
+
+    @Override
+    public StepStats runStage(DeclaredStage stage, ChunkRequest frames) {
+        return chunkStep(stage.name(), frames);
     }
 
     @Override

@@ -60,6 +60,9 @@ public class PayloadTypesTest {
             "AssemblyActivities$SegmentSelection.read",
             "AssemblyResult$Dropped.partial",
             "AssemblyResult$Dropped.objects",
+            // Only set for a proposer with a setting of its own, whose request an older worker cannot read.
+            "VideoActivities$ChunksMissing.stages",
+            "VideoActivities$ObjectsFound.stages",
             // Only set for a video with prompts, whose request an older worker cannot read.
             "VideoActivities$ObjectsFound.promptsToFollow");
 
@@ -68,7 +71,7 @@ public class PayloadTypesTest {
             Set.of(LabelRequest.class, AssembleRequest.class, TrainRequest.class, SelfTrainRequest.class);
 
     private static final Set<Class<?>> NO_PAYLOADS =
-            Set.of(ActivityStubs.class, WorkflowStatus.Details.class, Plan.class, Plan.Traits.class);
+            Set.of(ActivityStubs.class, WorkflowStatus.Details.class, Plan.class);
 
     private static final ObjectMapper JSON = JacksonJsonPayloadConverter.newDefaultObjectMapper();
 

@@ -120,6 +120,27 @@ class VideoWorkflowTest {
     }
 
     @Test
+    void theStagesOfANewProposerRunOnTheQueuesThatItDeclares(TestWorkflowEnvironment environment) {
+        steps.frames("v", 32)
+                .declaring(new DeclaredStage("look", TaskQueues.GPU), new DeclaredStage("join", TaskQueues.CPU));
+        VideoResult result =
+                LabellingWorkers.start(environment, steps).video(ID).labelVideo(withoutNetwork(16, 1));
+
+        assertThat(steps.calls())
+                .map(call -> call + " " + call.taskQueue())
+                .containsSubsequence(
+                        "flow v 0 flowcut-cpu",
+                        "look v 0 flowcut-gpu",
+                        "look v 16 flowcut-gpu",
+                        "objects v 0 flowcut-cpu",
+                        "join v 0 flowcut-cpu",
+                        "crf v 0 flowcut-cpu");
+        assertThat(result.stats())
+                .map(StepStats::step)
+                .containsExactly("flow", "look", "objects", "join", "crf", "matching");
+    }
+
+    @Test
     void framesThatRepeatTheOneBeforeAreNotWorkedOn(TestWorkflowEnvironment environment) {
         steps.frames("v", 40).distinct("v", 20);
         VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);

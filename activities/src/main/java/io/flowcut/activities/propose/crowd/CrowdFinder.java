@@ -1,24 +1,28 @@
 package io.flowcut.activities.propose.crowd;
 
 import io.flowcut.activities.base.step.ChunkedRecords;
-import io.flowcut.activities.base.step.FrameRunner;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.objects.ProposalCodec;
+import io.flowcut.activities.propose.api.DetectStep;
 import io.flowcut.activities.propose.motion.ObjectFinder;
+import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.PartWriter;
-import io.flowcut.activities.shots.StoredChunk;
+import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.Box;
@@ -26,7 +30,6 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -39,10 +42,10 @@ import java.util.stream.IntStream;
 
 /**
  * Finds the instances that motion misses or merges, in the shots whose objects are {@linkplain ObjectCount small or many}. The {@link InstanceNetwork}
- * takes a {@link TileLayout} at their key frames, and {@link Resemblance} keeps what looks like the things that move. Where only
+ * runs on their key frames in a {@link TileLayout}, and {@link Resemblance} keeps what looks like the things that move. Where only
  * {@link TinyObjects} move before a fixed camera, these take the place of what motion found.
  */
-public final class CrowdFinder {
+final class CrowdFinder {
     private static final int VERSION = 5;
 
     /** The median motion of a fixed camera, in cells of the flow a frame. */
@@ -53,88 +56,59 @@ public final class CrowdFinder {
 
     private static final KeyFrameCodec CODEC = new KeyFrameCodec();
 
-    private final RecordStore store;
-    private final FrameRunner runner;
+    /** Weaker instances continue no track. */
+    private static final double WEAKEST = 0.25;
+
+    private final Host host;
     private final InstanceNetwork network;
+    private final Segmenter.Proposals motion;
+    private final VideoKeys keys;
     private final VideoInfo video;
-    private final IntToDoubleFunction seconds;
     private final boolean movingOnly;
 
-    /** @param seconds the time of each frame */
-    public CrowdFinder(
-            RecordStore store,
-            FrameRunner runner,
-            InstanceNetwork network,
-            VideoInfo video,
-            IntToDoubleFunction seconds,
-            boolean movingOnly) {
-        this.store = store;
-        this.runner = runner;
+    /** @param motion what {@link ObjectFinder} found */
+    CrowdFinder(Host host, InstanceNetwork network, Segmenter.Proposals motion) {
+        this.host = host;
         this.network = network;
-        this.video = WorkingFrames.of(video);
-        this.seconds = seconds;
-        this.movingOnly = movingOnly;
+        this.motion = motion;
+        keys = motion.keys();
+        video = WorkingFrames.of(keys.video());
+        movingOnly = keys.config().instances().movingOnly();
     }
 
     /** @param motion key of what {@link ObjectFinder} found in the same chunk */
-    public static StepKey key(StepKey motion) {
+    static StepKey key(StepKey motion) {
         return StepKey.of(ObjectFinder.STEP, VERSION)
                 .input("crowds")
                 .input(motion.hex())
                 .input(ShippedModel.INSTANCES.use().sha256());
     }
 
-    /** Whether it has stored any object. */
-    public static boolean foundAny(RecordStore store, List<StoredChunk> chunks) {
-        try (ChunkedRecords records = new ChunkedRecords(0, store, chunks, StoredChunk::frames, StoredChunk::objects)) {
-            return IntStream.range(0, chunks.get(chunks.size() - 1).frames().end())
-                    .anyMatch(frame -> CODEC.decode(records.next())
-                            .filter(found -> !found.objects().isEmpty())
-                            .isPresent());
-        }
-    }
-
-    /** The frames of the parts with tiny objects, except for their key frames. */
-    public static BitSet tinyFrames(RecordStore store, List<StoredChunk> chunks) {
-        BitSet tiny = new BitSet();
-        try (ChunkedRecords records = new ChunkedRecords(0, store, chunks, StoredChunk::frames, StoredChunk::objects)) {
-            IntStream.range(0, chunks.get(chunks.size() - 1).frames().end())
-                    .filter(frame -> CODEC.decode(records.next())
-                            .filter(FrameObjects::partial)
-                            .isPresent())
-                    .forEach(tiny::set);
-        }
-        return tiny;
-    }
-
     /**
      * Stores the objects of each key frame. It goes on at the first chunk that is missing.
      *
-     * @param motion the same chunks, with the keys of what {@link ObjectFinder} found
+     * @param objects the key of a chunk
      * @param shots the first frame of each shot
      */
-    public StepStats process(
-            List<StoredChunk> chunks,
-            List<StoredChunk> motion,
-            List<Integer> shots,
-            Supplier<FrameSource> frames,
-            StepProgress progress) {
+    StepStats process(Function<FrameRange, StepKey> objects, List<Integer> shots, StepProgress progress) {
+        Supplier<FrameSource> frames = () -> host.videos().apply(keys.video());
+        IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            PartWriter writer = new PartWriter(store, chunks, shots, progress);
+            PartWriter writer = new PartWriter(host.store(), keys.chunks(), objects, shots, progress);
             StepProgress searched = progress.tally("frames searched for more objects");
             FrameRange shot = null;
-            ObjectCount census = new ObjectCount();
+            ObjectCount count = new ObjectCount();
             for (FrameRange part : writer.parts()) {
                 if (shot == null || part.first() >= shot.end()) {
                     int found = Collections.binarySearch(shots, part.first());
                     shot = PartWriter.shot(shots, found >= 0 ? found : -found - 2, video.frames());
 
-                    census = new ObjectCount();
+                    count = new ObjectCount();
                     for (FrameRange each : PartWriter.parts(shot)) {
-                        census.add(read(motion, each, searched));
+                        count.add(read(each, searched));
                     }
                 }
-                List<List<FrameObject>> tiny = hasFixedCamera(motion, part)
+                List<List<FrameObject>> tiny = hasFixedCamera(part)
                         ? new TinyObjects(
                                         new FrameSize(video.width(), video.height()),
                                         frames,
@@ -142,18 +116,18 @@ public final class CrowdFinder {
                                 .process(part, shot)
                         : List.of();
                 Function<TileLayout, List<Optional<FrameObjects>>> detect =
-                        look -> detect(look, part, frames.get(), searched);
+                        layout -> detect(layout, part, frames.get(), searched);
                 if (!tiny.isEmpty()) {
                     writer.add(withTiny(part, tiny, detect));
-                } else if (census.isSmallOrMany()) {
-                    List<List<FrameObject>> moving = read(motion, part, searched);
+                } else if (count.isSmallOrMany()) {
+                    List<List<FrameObject>> moving = read(part, searched);
                     double duration = seconds.applyAsDouble(part.end() - 1) - seconds.applyAsDouble(part.first());
                     writer.add(TileLayout.of(
                                     moving,
                                     video.width(),
                                     video.height(),
                                     duration > 0 ? (part.size() - 1) / duration : 0)
-                            .map(look -> rated(detect.apply(look), moving))
+                            .map(layout -> rated(detect.apply(layout), moving))
                             .orElseGet(() -> idle(part)));
                 } else {
                     writer.add(idle(part));
@@ -163,10 +137,9 @@ public final class CrowdFinder {
         }
     }
 
-    private List<List<FrameObject>> read(List<StoredChunk> motion, FrameRange part, StepProgress progress) {
+    private List<List<FrameObject>> read(FrameRange part, StepProgress progress) {
         List<List<FrameObject>> masks = new ArrayList<>();
-        try (ChunkedRecords records =
-                new ChunkedRecords(part.first(), store, motion, StoredChunk::frames, StoredChunk::objects)) {
+        try (ChunkedRecords records = keys.records(host.store(), part.first(), motion.objects())) {
             while (masks.size() < part.size()) {
                 masks.add(ProposalCodec.decode(records.next()));
             }
@@ -175,9 +148,8 @@ public final class CrowdFinder {
         return masks;
     }
 
-    private boolean hasFixedCamera(List<StoredChunk> chunks, FrameRange part) {
-        try (ChunkedRecords flows =
-                new ChunkedRecords(part.first(), store, chunks, StoredChunk::frames, StoredChunk::coarseFlow)) {
+    private boolean hasFixedCamera(FrameRange part) {
+        try (ChunkedRecords flows = keys.records(host.store(), part.first(), keys::coarseFlow)) {
             return Median.of(IntStream.range(0, part.size())
                             .mapToObj(t -> CoarseFlow.decode(flows.next()).camera())
                             .mapToDouble(camera -> Math.hypot(camera.x(0, 0), camera.y(0, 0)))
@@ -193,36 +165,56 @@ public final class CrowdFinder {
     private List<byte[]> withTiny(
             FrameRange part, List<List<FrameObject>> tiny, Function<TileLayout, List<Optional<FrameObjects>>> detect) {
         // Each frame counts as a step of tracking now, and a longer gap would end the network's tracks.
-        TileLayout look = TileLayout.of(new Box(0, 0, video.width(), video.height()), MatchingConfig.DEFAULT.maxGap());
-        List<Optional<FrameObjects>> keys =
-                movingOnly ? Collections.nCopies(part.size(), Optional.empty()) : detect.apply(look);
+        TileLayout layout =
+                TileLayout.of(new Box(0, 0, video.width(), video.height()), MatchingConfig.DEFAULT.maxGap());
+        List<Optional<FrameObjects>> keyFrames =
+                movingOnly ? Collections.nCopies(part.size(), Optional.empty()) : detect.apply(layout);
         return IntStream.range(0, part.size())
                 .mapToObj(t -> {
                     List<FrameObject> all = new ArrayList<>(tiny.get(t));
                     for (FrameObject instance :
-                            keys.get(t).map(FrameObjects::objects).orElse(List.of())) {
+                            keyFrames.get(t).map(FrameObjects::objects).orElse(List.of())) {
                         if (tiny.get(t).stream().noneMatch(one -> one.mask().iou(instance.mask()) > 0)) {
                             all.add(new FrameObject(instance.mask(), Math.sqrt(instance.score())));
                         }
                     }
                     return CODEC.encode(Optional.of(new FrameObjects(
-                            part.first() + t, video.width(), video.height(), all, !look.isKeyFrame(t, part.size()))));
+                            part.first() + t, video.width(), video.height(), all, !layout.isKeyFrame(t, part.size()))));
                 })
                 .toList();
     }
 
     private List<Optional<FrameObjects>> detect(
-            TileLayout look, FrameRange part, FrameSource source, StepProgress progress) {
+            TileLayout layout, FrameRange part, FrameSource source, StepProgress progress) {
         List<Optional<FrameObjects>> found = new ArrayList<>();
-        try (TiledInferenceStep step = new TiledInferenceStep(network, video, look, part, source)) {
-            runner.runParts(
-                    step,
-                    part.size(),
-                    progress.attempt(),
-                    record -> found.add(CODEC.decode(record)),
-                    () -> progress.finished(0));
+        // Each batch has one key frame, so that these are computed side by side.
+        DetectStep.Frames frames =
+                new DetectStep.Frames(source, part.first(), t -> layout.isKeyFrame(t, part.size()), layout.step());
+        // The image, its window, the owner of each pixel and the network's buffers.
+        long bytes = (14L * video.width() * video.height() + (64 << 20)) / layout.step();
+        try (DetectStep step = new DetectStep(frames, new InWindow(network, layout), 1, bytes)) {
+            host.runner()
+                    .runParts(
+                            step,
+                            part.size(),
+                            progress.attempt(),
+                            record -> found.add(CODEC.decode(record)),
+                            () -> progress.finished(0));
         }
         return found;
+    }
+
+    private record InWindow(InstanceNetwork network, TileLayout layout) implements Detector {
+        @Override
+        public List<FrameObject> detect(RgbImage image) {
+            Box window = layout.window();
+            return network.detect(image.cut(window), layout.rows(), layout.columns(), WEAKEST).stream()
+                    .map(one -> one.with(one.mask().placed(window.left(), window.top(), image.width(), image.height())))
+                    .toList();
+        }
+
+        @Override
+        public void close() {}
     }
 
     private List<byte[]> rated(List<Optional<FrameObjects>> found, List<List<FrameObject>> moving) {
@@ -249,7 +241,7 @@ public final class CrowdFinder {
                         key.objects().stream()
                                 .filter(instance -> !movingOnly || confirmed.contains(instance))
                                 .map(resemblance::rate)
-                                .filter(instance -> instance.score() >= TiledInferenceStep.WEAKEST)
+                                .filter(instance -> instance.score() >= WEAKEST)
                                 .toList()))))
                 .toList();
     }

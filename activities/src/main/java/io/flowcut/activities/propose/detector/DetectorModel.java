@@ -3,14 +3,14 @@ package io.flowcut.activities.propose.detector;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.detector.Detector;
-import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.objects.FrameObject;
-import io.flowcut.activities.propose.model.TrainedModels;
+import io.flowcut.activities.propose.api.TrainedDetector;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -59,7 +59,14 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         DetectorCard card = new DetectorCard(
                 summary.classes(), true, summary.finalMasks() ? CONFIDENT : PredictionConfig.DEFAULT.minScore(), 256);
         return new DetectorModel(
-                card, summary.digest() + " at full size, version 2", List.of(), () -> new Trained(model.open()));
+                card,
+                summary.digest() + " at full size, version 2",
+                List.of(),
+                () -> new TrainedDetector(model.open(), Detector.FLOOR, DetectorModel::named));
+    }
+
+    private static FrameObject named(FrameObject object) {
+        return object.with(null, Objects.requireNonNullElse(object.category(), ClassNames.NONE), null);
     }
 
     private record Cached(Model<Detector> model) implements Detector {
@@ -71,21 +78,6 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         @Override
         public void close() {
             model.close();
-        }
-    }
-
-    private record Trained(Lease<InstanceModel> lease) implements Detector {
-        @Override
-        public List<FrameObject> detect(RgbImage image) {
-            return lease.model().detect(image, FLOOR).stream()
-                    .map(object ->
-                            object.with(null, Objects.requireNonNullElse(object.category(), ClassNames.NONE), null))
-                    .toList();
-        }
-
-        @Override
-        public void close() {
-            lease.close();
         }
     }
 }

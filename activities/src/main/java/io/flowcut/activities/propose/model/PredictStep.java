@@ -8,7 +8,6 @@ import io.flowcut.activities.models.trained.InstanceModel.Predictor;
 import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
@@ -33,11 +32,6 @@ public record PredictStep<I>(Lease<InstanceModel> lease, Predictor<I> predictor,
                 lease.model().predictor(WorkingFrames.of(video), source::read, config.minScore()),
                 source,
                 config.batch());
-    }
-
-    /** A trained model has learned what belongs to one object, so two of its instances are never parts. It reads no flow. */
-    public static Plan.Traits traits(InstanceModel.Summary model) {
-        return new Plan.Traits(model.seesSingleFrames(), model.seesSingleFrames(), 1, false);
     }
 
     /**

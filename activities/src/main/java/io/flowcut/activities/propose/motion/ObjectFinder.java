@@ -1,24 +1,23 @@
 package io.flowcut.activities.propose.motion;
 
-import io.flowcut.activities.base.step.FrameRunner;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.Shots;
-import io.flowcut.activities.shots.StoredChunk;
+import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.shots.VideoRecords;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.InstancesConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 
 /**
  * Finds the objects of a video, shot by shot. The package {@code foreground} says which pixels are objects, and
@@ -28,14 +27,12 @@ public final class ObjectFinder {
     public static final String STEP = Shots.STEP;
     private static final int VERSION = 20;
 
-    private final RecordStore store;
-    private final FrameRunner runner;
+    private final Host host;
     private final FusionNetwork fusion;
     private final InstancesConfig config;
 
-    public ObjectFinder(RecordStore store, FrameRunner runner, FusionNetwork fusion, InstancesConfig config) {
-        this.store = store;
-        this.runner = runner;
+    public ObjectFinder(Host host, FusionNetwork fusion, InstancesConfig config) {
+        this.host = host;
         this.fusion = fusion;
         this.config = config;
     }
@@ -57,29 +54,29 @@ public final class ObjectFinder {
     /**
      * Stores token masks for each frame. It goes on at the first chunk whose masks are missing.
      *
-     * @param chunks all chunks, in the order of the video
+     * @param objects the key of a chunk
      * @param shots the first frame of each shot
      * @param progress is told the frames whose objects are found; one that has passed half of the search counts a half
      */
     public StepStats process(
-            List<StoredChunk> chunks, List<Integer> shots, Supplier<FrameSource> video, StepProgress progress) {
+            VideoKeys keys, Function<FrameRange, StepKey> objects, List<Integer> shots, StepProgress progress) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            int frames = chunks.get(chunks.size() - 1).frames().end();
-            int reused = findObjects(chunks, new PartWriter(store, chunks, shots, progress), video, progress);
+            int frames = keys.video().frames();
+            int reused =
+                    findObjects(keys, new PartWriter(host.store(), keys.chunks(), objects, shots, progress), progress);
             return new StepStats(STEP, frames - reused, reused, time.seconds());
         }
     }
 
     /** Returns the number of frames before the first part that had to be looked at. */
-    private int findObjects(
-            List<StoredChunk> chunks, PartWriter writer, Supplier<FrameSource> video, StepProgress progress) {
+    private int findObjects(VideoKeys keys, PartWriter writer, StepProgress progress) {
         List<FrameRange> parts = writer.parts();
         if (parts.isEmpty()) {
-            return chunks.get(chunks.size() - 1).frames().end();
+            return keys.video().frames();
         }
         int first = parts.get(0).first();
-        try (VideoRecords records = new VideoRecords(store, chunks, first);
-                FrameSource source = video.get()) {
+        try (VideoRecords records = new VideoRecords(host.store(), keys, first);
+                FrameSource source = host.videos().apply(keys.video())) {
             AtomicLong passed = new AtomicLong((long) PartStep.STAGES * first);
             IntConsumer advance = frames -> {
                 // Parts are computed side by side, and the number must not go back.
@@ -92,12 +89,13 @@ public final class ObjectFinder {
                 writer.add(PartStep.frames(part));
                 report.run();
             };
-            runner.runParts(
-                    new PartStep(parts, records, source, fusion, config, advance),
-                    parts.size(),
-                    progress.attempt(),
-                    keep,
-                    report);
+            host.runner()
+                    .runParts(
+                            new PartStep(parts, records, source, fusion, config, advance),
+                            parts.size(),
+                            progress.attempt(),
+                            keep,
+                            report);
         }
         return first;
     }

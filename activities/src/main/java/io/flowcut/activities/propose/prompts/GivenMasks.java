@@ -36,11 +36,6 @@ public final class GivenMasks {
         leftOut = Optional.ofNullable(Coverage.of(video, store).ignored());
     }
 
-    /** Whether a track of a video has a mask that a person gave, and so counts as checked. */
-    public static boolean isGiven(VideoInfo video, Track track) {
-        return video.source().prompts().isPresent() && track.score() == 1;
-    }
-
     /** Called once. */
     public List<Track> process(List<Track> tracks, MaskSpill spill, Runnable alive) {
         lastId = IntStream.concat(tracks.stream().mapToInt(Track::id), IntStream.of(prompts.lastId()))

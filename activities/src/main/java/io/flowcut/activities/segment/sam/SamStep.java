@@ -11,11 +11,11 @@ import io.flowcut.activities.objects.FrameObjectsCodec;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.track.TrackBuilder;
+import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.track.VideoMotion;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class SamStep {
     private final ChunkedRecords refined;
     private final ChunkedRecords tokens;
     private final VideoMotion motion;
-    private final Plan.Traits traits;
+    private final TrackingRules rules;
     private final int width;
     private final int height;
     private final FrameObjectsCodec codec = new FrameObjectsCodec();
@@ -55,9 +55,9 @@ public final class SamStep {
             ChunkedRecords refined,
             ChunkedRecords tokens,
             VideoMotion motion,
-            Plan.Traits traits) {
+            TrackingRules rules) {
         this.tokens = tokens;
-        this.traits = traits;
+        this.rules = rules;
         this.video = video;
         this.source = source;
         this.refined = refined;
@@ -109,7 +109,7 @@ public final class SamStep {
     private Shot read(int first, int end) {
         List<RgbImage> pictures = new ArrayList<>();
         List<List<FrameObject>> masks = new ArrayList<>();
-        TrackBuilder tracks = new TrackBuilder(MATCHING, traits, MaskSpill.temporary());
+        TrackBuilder tracks = new TrackBuilder(MATCHING, rules, MaskSpill.temporary());
         Map<Integer, FrameTokens> withObjectness = new TreeMap<>();
         for (int frame = first; frame < end; frame++) {
             RgbImage picture = source.read(frame);

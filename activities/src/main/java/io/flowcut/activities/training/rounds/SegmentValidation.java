@@ -18,8 +18,8 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.propose.model.PredictStep;
 import io.flowcut.activities.track.TrackBuilder;
+import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.DatasetFrames;
 import io.flowcut.activities.training.input.DatasetSide;
@@ -110,8 +110,7 @@ public final class SegmentValidation {
     /** The tracks of one clip, from its frame 0: by the identities that the model gives, or else by overlap. */
     private static List<Track> tracks(InstanceModel model, ClipFrames frames, int width, int height, double minScore) {
         List<List<FrameObject>> clip = model.predict(frames, width, height, minScore);
-        TrackBuilder overlapping =
-                new TrackBuilder(ALL_TRACKS, PredictStep.traits(model.summary()), MaskSpill.temporary());
+        TrackBuilder overlapping = new TrackBuilder(ALL_TRACKS, TrackingRules.EVERY_FRAME, MaskSpill.temporary());
         Map<Integer, List<TrackMask>> identified = new TreeMap<>();
         for (int t = 0; t < clip.size(); t++) {
             List<FrameObject> unknown = new ArrayList<>();

@@ -2,12 +2,14 @@ package io.flowcut.activities.propose.motion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.step.FakeProgress;
 import io.flowcut.activities.base.step.FrameRunner;
 import io.flowcut.activities.base.step.FrameWorkers;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepRecords;
 import io.flowcut.activities.base.storage.FileArtifactStore;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.objects.BinaryMask;
@@ -16,10 +18,12 @@ import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.propose.motion.foreground.PannedShot;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.shots.Shots;
-import io.flowcut.activities.shots.StoredChunk;
+import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.InstancesConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import java.nio.file.Path;
@@ -47,45 +51,47 @@ class ObjectFinderTest {
     }
 
     /** Stores what is kept of a shot, in chunks of so many frames. */
-    private List<StoredChunk> chunks(PannedShot shot, int length) {
+    private VideoKeys chunks(PannedShot shot, int length) {
         return chunks(shot, shot.tokenRecords(), length);
     }
 
-    private List<StoredChunk> chunks(PannedShot shot, List<byte[]> tokens, int length) {
+    private VideoKeys chunks(PannedShot shot, List<byte[]> tokens, int length) {
+        ObjectNode settings = Json.COMPACT.valueToTree(PipelineConfig.DEFAULT);
+        settings.withObject("/chunk").put("frames", length);
+        VideoKeys keys =
+                new VideoKeys(shot.info(), Json.COMPACT.convertValue(settings, PipelineConfig.class), "dis", "");
         List<byte[]> flow = shot.coarseFlow();
-        List<StoredChunk> chunks = new ArrayList<>();
-        for (int first = 0; first < shot.frames(); first += length) {
-            FrameRange frames = new FrameRange(first, Math.min(first + length, shot.frames()));
-            chunks.add(new StoredChunk(
-                    frames,
-                    write("flow", frames, flow),
-                    write("tokens", frames, tokens),
-                    StepKey.of("objects", length).frames(frames)));
+        for (FrameRange chunk : keys.chunks()) {
+            write(keys.coarseFlow(chunk), chunk, flow);
+            write(keys.tokens(chunk), chunk, tokens);
         }
-        return chunks;
+        return keys;
     }
 
-    private StepKey write(String step, FrameRange frames, List<byte[]> records) {
-        StepKey key = StepKey.of(step, 1).frames(frames);
+    private void write(StepKey key, FrameRange frames, List<byte[]> records) {
         store.write(key.hex(), out -> out.write(StepRecords.file(records.subList(frames.first(), frames.end()))));
-        return key;
     }
 
-    private StepStats process(PannedShot shot, List<StoredChunk> chunks, List<Integer> shots, FakeProgress told) {
-        return new ObjectFinder(store, new FrameRunner(workers), Runtimes.FUSION, InstancesConfig.DEFAULT)
-                .process(chunks, shots, shot::source, told);
+    private static StepKey objects(VideoKeys keys, FrameRange chunk) {
+        return StepKey.of("objects", keys.config().chunk().frames()).frames(chunk);
+    }
+
+    private StepStats process(PannedShot shot, VideoKeys keys, List<Integer> shots, FakeProgress told) {
+        Host host = new Host(store, null, new FrameRunner(workers), video -> shot.source());
+        return new ObjectFinder(host, Runtimes.FUSION, InstancesConfig.DEFAULT)
+                .process(keys, chunk -> objects(keys, chunk), shots, told);
     }
 
     private List<List<FrameObject>> find(PannedShot shot, int length) {
         return find(shot, chunks(shot, length));
     }
 
-    private List<List<FrameObject>> find(PannedShot shot, List<StoredChunk> chunks) {
-        process(shot, chunks, List.of(0), progress);
+    private List<List<FrameObject>> find(PannedShot shot, VideoKeys keys) {
+        process(shot, keys, List.of(0), progress);
         List<List<FrameObject>> masks = new ArrayList<>();
-        for (StoredChunk chunk : chunks) {
-            try (Records records = Records.open(store, chunk.objects())) {
-                for (int i = 0; i < chunk.frames().size(); i++) {
+        for (FrameRange chunk : keys.chunks()) {
+            try (Records records = Records.open(store, objects(keys, chunk))) {
+                for (int i = 0; i < chunk.size(); i++) {
                     masks.add(ProposalCodec.decode(records.next()));
                 }
             }
@@ -174,12 +180,12 @@ class ObjectFinderTest {
     @Test
     void findsAgainWhatWasStoredAndReplacesWhatWasLost() {
         PannedShot shot = new PannedShot(2, 80, 83, 86, 89);
-        List<StoredChunk> chunks = chunks(shot, 2);
-        assertThat(process(shot, chunks, List.of(0), progress).computed()).isEqualTo(4);
-        assertThat(process(shot, chunks, List.of(0), progress).reused()).isEqualTo(4);
-        String last = chunks.get(1).objects().hex();
+        VideoKeys keys = chunks(shot, 2);
+        assertThat(process(shot, keys, List.of(0), progress).computed()).isEqualTo(4);
+        assertThat(process(shot, keys, List.of(0), progress).reused()).isEqualTo(4);
+        String last = objects(keys, keys.chunks().get(1)).hex();
         store.remove(last);
-        assertThat(process(shot, chunks, List.of(0), progress).computed()).isEqualTo(4);
+        assertThat(process(shot, keys, List.of(0), progress).computed()).isEqualTo(4);
         assertThat(store.has(last)).isTrue();
     }
 
@@ -187,32 +193,34 @@ class ObjectFinderTest {
     void goesOnWithThePartInWhichItWasStopped() {
         PannedShot shot =
                 new PannedShot(2, IntStream.range(0, 12).map(t -> 80 + 3 * t).toArray());
-        List<StoredChunk> chunks = chunks(shot, 4);
+        VideoKeys keys = chunks(shot, 4);
         List<Integer> shots = List.of(0, 3, 9);
-        process(shot, chunks, shots, progress);
-        List<ArtifactRef> whole = chunks.stream()
-                .map(chunk -> store.find(chunk.objects().hex()).orElseThrow())
+        process(shot, keys, shots, progress);
+        List<ArtifactRef> whole = keys.chunks().stream()
+                .map(chunk -> store.find(objects(keys, chunk).hex()).orElseThrow())
                 .toList();
-        chunks.subList(1, 3).forEach(chunk -> store.remove(chunk.objects().hex()));
+        keys.chunks()
+                .subList(1, 3)
+                .forEach(chunk -> store.remove(objects(keys, chunk).hex()));
         FakeProgress second = new FakeProgress(2);
 
-        StepStats stats = process(shot, chunks, shots, second);
+        StepStats stats = process(shot, keys, shots, second);
 
         assertThat(stats.reused()).isEqualTo(3);
         assertThat(stats.computed()).isEqualTo(9);
         assertThat(second.reported).isSorted().contains(9, 12);
-        assertThat(chunks.stream()
-                        .map(chunk -> store.find(chunk.objects().hex()).orElseThrow()))
+        assertThat(keys.chunks().stream()
+                        .map(chunk -> store.find(objects(keys, chunk).hex()).orElseThrow()))
                 .isEqualTo(whole);
     }
 
     @Test
     void findsShotsAloneForANetworkThatFindsTheObjects() {
-        List<StoredChunk> chunks = chunks(new PannedShot(2, 80, 83, 86, 89), 2);
-        Shots shots = new Shots(store, StepKey.of("shots", 1));
-        assertThat(shots.find(chunks, progress).computed()).isEqualTo(4);
-        assertThat(shots.find(chunks, progress).reused()).isEqualTo(4);
+        VideoKeys keys = chunks(new PannedShot(2, 80, 83, 86, 89), 2);
+        Shots shots = new Shots(store, keys);
+        assertThat(shots.find(progress).computed()).isEqualTo(4);
+        assertThat(shots.find(progress).reused()).isEqualTo(4);
         assertThat(shots.starts()).containsExactly(0);
-        assertThat(store.has(chunks.get(0).objects().hex())).isFalse();
+        assertThat(store.has(objects(keys, keys.chunks().get(0)).hex())).isFalse();
     }
 }

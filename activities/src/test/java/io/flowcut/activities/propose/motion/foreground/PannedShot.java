@@ -65,6 +65,18 @@ public record PannedShot(int pan, int... places) {
         return new RgbImage(WIDTH, HEIGHT, pixels);
     }
 
+    public VideoInfo info() {
+        ArtifactRef index = new ArtifactRef("file:/index", "application/json", "1".repeat(64), 1);
+        return new VideoInfo(
+                new VideoSource("shot", "file:/shot", Optional.empty()),
+                "0".repeat(64),
+                frames(),
+                WIDTH,
+                HEIGHT,
+                index,
+                List.of());
+    }
+
     public FrameSource source() {
         return new FrameSource() {
             @Override
@@ -113,15 +125,7 @@ public record PannedShot(int pan, int... places) {
 
     public List<byte[]> tokenRecords() {
         FrameRange all = new FrameRange(0, frames());
-        ArtifactRef index = new ArtifactRef("file:/index", "application/json", "1".repeat(64), 1);
-        VideoInfo video = new VideoInfo(
-                new VideoSource("shot", "file:/shot", Optional.empty()),
-                "0".repeat(64),
-                frames(),
-                WIDTH,
-                HEIGHT,
-                index,
-                List.of());
+        VideoInfo video = info();
         List<byte[]> flow = IntStream.range(0, frames())
                 .mapToObj(frame -> FlowCodec.encode(flow(frame)))
                 .toList();

@@ -1,4 +1,4 @@
-package io.flowcut.activities.propose.model;
+package io.flowcut.activities.models.trained;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -9,10 +9,7 @@ import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.InstanceModel.Summary;
-import io.flowcut.activities.models.trained.ModelDescription;
-import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;

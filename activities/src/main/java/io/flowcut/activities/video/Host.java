@@ -1,9 +1,8 @@
-package io.flowcut.activities.label;
+package io.flowcut.activities.video;
 
 import io.flowcut.activities.base.step.FrameRunner;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Scratch;
-import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.function.Function;
 

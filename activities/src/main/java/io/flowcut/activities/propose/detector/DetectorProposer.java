@@ -1,4 +1,4 @@
-package io.flowcut.activities.label;
+package io.flowcut.activities.propose.detector;
 
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
@@ -7,10 +7,15 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.DetectorClasses;
 import io.flowcut.activities.models.store.DetectorCard;
-import io.flowcut.activities.propose.DetectStep;
-import io.flowcut.activities.propose.detector.DetectionFilter;
-import io.flowcut.activities.propose.detector.DetectorModel;
-import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.propose.api.DetectStep;
+import io.flowcut.activities.propose.api.Networks;
+import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Stage;
+import io.flowcut.activities.segment.KeyFrameSegmenter;
+import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -19,24 +24,26 @@ import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Proposes what a detector finds in key frames. All its detections are stored, and the wanted ones are chosen from them. */
-final class DetectorProposer implements Proposer {
+public final class DetectorProposer implements Proposer {
     private final PipelineConfig config;
     private final DetectorModel model;
     private final DetectorCard card;
+    private final Segmenter segmenter;
 
-    DetectorProposer(PipelineConfig config, DetectorModel model) {
+    private DetectorProposer(PipelineConfig config, Networks networks) {
         this.config = config;
-        this.model = model;
+        model = DetectorModel.find(config.detector().model(), networks.runtime(), networks.trained());
         card = model.card();
+        segmenter = card.masks()
+                ? KeyFrameSegmenter.ofMasks(networks.runtime())
+                : KeyFrameSegmenter.ofBoxes(config.outline(), networks.runtime());
         if (config.plan().filtersDetections()
                 && config.classes().file().isEmpty()
                 && config.classes().definitions().isEmpty()) {
@@ -47,10 +54,34 @@ final class DetectorProposer implements Proposer {
         }
     }
 
+    public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
+        return config.plan().has(Plan.Proposer.DETECTOR)
+                ? Optional.of(new DetectorProposer(config, networks))
+                : Optional.empty();
+    }
+
     @Override
-    public Plan.Traits traits() {
-        return new Plan.Traits(
-                true, false, 1, false, card.masks() ? Plan.Output.KEY_FRAME_MASKS : Plan.Output.KEY_FRAME_BOXES);
+    public List<Stage> stages() {
+        Stage stage = Stage.released(
+                        config.plan(),
+                        Step.DETECT,
+                        (keys, chunk) -> List.of(detections(keys, chunk), key(keys, chunk)),
+                        this::detect)
+                .using(model.uses());
+        return List.of(
+                config.plan().filtersDetections()
+                        ? stage.reading(config.detector(), config.classes())
+                        : stage.reading(config.detector()));
+    }
+
+    @Override
+    public Segmenter segmenter() {
+        return segmenter;
+    }
+
+    @Override
+    public TrackingRules tracking() {
+        return TrackingRules.KEY_FRAMES;
     }
 
     @Override
@@ -93,38 +124,23 @@ final class DetectorProposer implements Proposer {
         return config.detector().minScore() > 0 ? config.detector().minScore() : card.minScore();
     }
 
-    @Override
-    public Map<Step, List<ModelUse>> models() {
-        return Map.of(Step.DETECT, model.uses());
-    }
-
-    private StepKey detections(ChunkKeys keys, FrameRange chunk) {
+    private StepKey detections(VideoKeys keys, FrameRange chunk) {
         return DetectStep.key(keys.video(), chunk, config.detector(), model.identity());
     }
 
     @Override
-    public List<StepKey> kept(ChunkKeys keys, FrameRange chunk) {
-        return List.of(detections(keys, chunk));
-    }
-
-    @Override
-    public StepKey key(ChunkKeys keys, FrameRange chunk) {
+    public StepKey key(VideoKeys keys, FrameRange chunk) {
         return DetectionFilter.key(
                 detections(keys, chunk), chosen().map(ArtifactRef::sha256).orElse(""), minScore());
     }
 
-    @Override
-    public StepStats run(Step step, ChunkKeys keys, FrameRange frames, Host host, StepProgress progress) {
+    private StepStats detect(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
         VideoInfo video = keys.video();
         ArtifactStore store = host.store();
         DetectionFilter filter = filter(wanted(store));
         StepKey detections = detections(keys, frames);
-        Supplier<DetectStep> detecting = () -> new DetectStep(
-                video,
-                config.detector(),
-                VideoIndex.seconds(video, store),
-                host.videos().apply(video),
-                model.open().get());
+        Supplier<DetectStep> detecting =
+                () -> DetectStep.of(video, config.detector(), host, model.open().get());
         StepStats stats = host.runner().run(detections, frames, detecting, store, progress);
         try (Records found = Records.open(store, detections)) {
             store.write(key(keys, frames).hex(), out -> {
@@ -133,6 +149,6 @@ final class DetectorProposer implements Proposer {
                 }
             });
         }
-        return stats.with(model.uses());
+        return stats;
     }
 }

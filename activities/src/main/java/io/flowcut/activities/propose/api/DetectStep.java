@@ -1,0 +1,122 @@
+package io.flowcut.activities.propose.api;
+
+import io.flowcut.activities.base.step.FrameStep;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.activities.segment.Tiles;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.WorkingFrames;
+import io.flowcut.workflows.config.DetectorConfig;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.IntToLongFunction;
+
+/** What a detector finds in the key frames of a chunk, or of a part of a shot. */
+public final class DetectStep implements FrameStep<DetectStep.Input> {
+    /** To be raised whenever the same frames and detector give other detections. */
+    private static final int VERSION = 2;
+
+    /** Time stamps are rounded, in some containers to milliseconds. */
+    private static final double ROUNDING = 0.001;
+
+    private final Frames frames;
+    private final Detector detector;
+    private final int tiles;
+    private final long bytes;
+    private final KeyFrameCodec codec = new KeyFrameCodec();
+
+    /** @param image empty unless it is a key frame */
+    public record Input(int frame, Optional<RgbImage> image) {}
+
+    /**
+     * @param source closed with the step
+     * @param first the frame of the video that the runner calls 0
+     * @param isKey takes the runner's numbers
+     * @param together how many are computed together
+     */
+    public record Frames(FrameSource source, int first, IntPredicate isKey, int together) {}
+
+    /**
+     * @param detector closed with this
+     * @param tiles along each side of an image
+     * @param bytes the memory that a frame takes
+     */
+    public DetectStep(Frames frames, Detector detector, int tiles, long bytes) {
+        this.frames = frames;
+        this.detector = detector;
+        this.tiles = tiles;
+        this.bytes = bytes;
+    }
+
+    /** Key frames are the first frame of each period, and the last one of the video. They go by time, so that objects move about as far between any two. */
+    public static DetectStep of(VideoInfo video, DetectorConfig config, Host host, Detector detector) {
+        IntToDoubleFunction seconds = VideoIndex.seconds(video, host.store());
+        IntToLongFunction period =
+                frame -> (long) Math.floor((seconds.applyAsDouble(frame) + ROUNDING) * config.rate());
+        IntPredicate isKey = frame -> config.rate() == 0
+                || frame == 0
+                || frame == video.frames() - 1
+                || period.applyAsLong(frame) != period.applyAsLong(frame - 1);
+        VideoInfo worked = WorkingFrames.of(video);
+        // The image, a tile of it, and the input of the network.
+        long bytes = 6L * worked.width() * worked.height() + (16 << 20);
+        return new DetectStep(new Frames(host.videos().apply(video), 0, isKey, 1), detector, config.tiles(), bytes);
+    }
+
+    /** @param detector identity of the network */
+    public static StepKey key(VideoInfo video, FrameRange chunk, DetectorConfig config, String detector) {
+        return StepKey.of("detect", VERSION)
+                .input(video.digest())
+                .frames(chunk)
+                .input(detector)
+                .config(new DetectorConfig("", 0, config.rate(), config.tiles(), false));
+    }
+
+    @Override
+    public Input read(int index) {
+        int frame = frames.first() + index;
+        return new Input(
+                frame, frames.isKey().test(index) ? Optional.of(frames.source().read(frame)) : Optional.empty());
+    }
+
+    @Override
+    public List<byte[]> compute(List<Input> inputs) {
+        return inputs.stream()
+                .map(input -> codec.encode(input.image().map(image -> detect(input.frame(), image))))
+                .toList();
+    }
+
+    private FrameObjects detect(int frame, RgbImage image) {
+        return new FrameObjects(frame, image.width(), image.height(), new Tiles(image, tiles).detect(detector::detect));
+    }
+
+    @Override
+    public int batch() {
+        return frames.together();
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public int place() {
+        return 2;
+    }
+
+    @Override
+    public void close() {
+        frames.source().close();
+        detector.close();
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * What a proposer declares, and what all proposers share. It knows none of them.
+ */
+package io.flowcut.activities.propose.api;

@@ -1,0 +1,88 @@
+package io.flowcut.activities.propose.crowd;
+
+import io.flowcut.activities.base.step.ChunkedRecords;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.models.solo.InstanceNetwork;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.activities.propose.api.Networks;
+import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Stage;
+import io.flowcut.activities.propose.motion.MotionProposer;
+import io.flowcut.activities.segment.KeyFrameSegmenter;
+import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.activities.shots.Shots;
+import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.video.Host;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.StepStats;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Proposes what the shipped instance network finds where the objects of motion are small or many. */
+public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network, Segmenter segmenter)
+        implements Proposer {
+
+    public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
+        return MotionProposer.of(config, networks)
+                .filter(motion -> config.plan().usesInstanceNetwork())
+                .map(motion -> new CrowdProposer(
+                        config.plan(), motion, networks.instances(), KeyFrameSegmenter.ofMasks(networks.runtime())));
+    }
+
+    @Override
+    public List<Stage> stages() {
+        return List.of(Stage.released(plan, Step.OBJECTS, (keys, chunk) -> List.of(key(keys, chunk)), this::find));
+    }
+
+    @Override
+    public StepKey key(VideoKeys keys, FrameRange chunk) {
+        return CrowdFinder.key(motion.key(keys, chunk));
+    }
+
+    @Override
+    public TrackingRules tracking() {
+        return TrackingRules.KEY_FRAMES;
+    }
+
+    /** Workers of 0.1.0 lack it, and no setting tells them so. */
+    @Override
+    public boolean mayBeSkipped() {
+        return true;
+    }
+
+    @Override
+    public boolean isIdle(VideoKeys keys, ArtifactStore store) {
+        return frames(keys, store, found -> !found.objects().isEmpty()).isEmpty();
+    }
+
+    /** Optical flow spreads the motion of tiny objects over the floor around them. Their frames are partial, except for the key frames. */
+    @Override
+    public BitSet exclusiveFrames(VideoKeys keys, ArtifactStore store) {
+        return frames(keys, store, FrameObjects::partial);
+    }
+
+    private BitSet frames(VideoKeys keys, ArtifactStore store, Predicate<FrameObjects> wanted) {
+        BitSet frames = new BitSet();
+        KeyFrameCodec codec = new KeyFrameCodec();
+        try (ChunkedRecords records = keys.records(store, 0, chunk -> key(keys, chunk))) {
+            for (int frame = 0; frame < keys.video().frames(); frame++) {
+                frames.set(frame, codec.decode(records.next()).filter(wanted).isPresent());
+            }
+        }
+        return frames;
+    }
+
+    private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
+        return new CrowdFinder(host, network, motion.proposals(keys))
+                .process(chunk -> key(keys, chunk), new Shots(host.store(), keys).starts(), progress);
+    }
+}

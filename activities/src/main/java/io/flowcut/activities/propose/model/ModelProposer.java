@@ -1,0 +1,117 @@
+package io.flowcut.activities.propose.model;
+
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.models.trained.TrainedModels;
+import io.flowcut.activities.propose.api.DetectStep;
+import io.flowcut.activities.propose.api.Networks;
+import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Stage;
+import io.flowcut.activities.propose.api.TrainedDetector;
+import io.flowcut.activities.segment.CrfSegmenter;
+import io.flowcut.activities.segment.KeyFrameSegmenter;
+import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.video.Host;
+import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.DetectorConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Proposes the instances that a model finds which FlowCut trained: in key frames, or else in all frames, for the CRF and SAM. */
+public final class ModelProposer implements Proposer {
+    /** Key frames a second, unless the settings name a rate. */
+    private static final double RATE = 8;
+
+    private final Plan plan;
+    private final PredictionConfig config;
+    private final TrainedModels.Found model;
+    private final InstanceModel.Summary summary;
+    private final boolean inKeyFrames;
+    private final Segmenter segmenter;
+
+    private ModelProposer(PipelineConfig all, Networks networks) {
+        plan = all.plan();
+        config = all.prediction();
+        model = networks.trained().find(config.model());
+        summary = model.summary();
+        inKeyFrames = summary.seesSingleFrames() && (summary.finalMasks() || config.rate() > 0) && !plan.samTracks();
+        CrfSegmenter.Grid grid = summary.seesSingleFrames() ? CrfSegmenter.Grid.FINE : CrfSegmenter.Grid.TOKENS;
+        segmenter = inKeyFrames
+                ? KeyFrameSegmenter.ofMasks(networks.runtime())
+                : CrfSegmenter.of(all, grid, TrackingRules.EVERY_FRAME, networks.runtime());
+    }
+
+    public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
+        return config.plan().has(Plan.Proposer.MODEL)
+                ? Optional.of(new ModelProposer(config, networks))
+                : Optional.empty();
+    }
+
+    @Override
+    public List<Stage> stages() {
+        return List.of(Stage.released(plan, Step.PREDICT, (keys, chunk) -> List.of(key(keys, chunk)), this::predict)
+                .reading(config));
+    }
+
+    @Override
+    public StepKey key(VideoKeys keys, FrameRange chunk) {
+        StepKey key = PredictStep.key(keys.video(), chunk, config, summary.digest());
+        return inKeyFrames
+                ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "").hex())
+                : key;
+    }
+
+    @Override
+    public Segmenter segmenter() {
+        return segmenter;
+    }
+
+    /** A trained model has learned what belongs to one object, so two of its instances are never parts. */
+    @Override
+    public TrackingRules tracking() {
+        return inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME;
+    }
+
+    @Override
+    public boolean needsFineFlow() {
+        return !summary.seesSingleFrames();
+    }
+
+    @Override
+    public List<String> classes(ArtifactStore store) {
+        return summary.classes().equals(List.of(ClassNames.NONE)) ? List.of() : summary.classes();
+    }
+
+    private DetectorConfig keyFrames() {
+        return new DetectorConfig("", 0, config.rate() > 0 ? config.rate() : RATE, 1, false);
+    }
+
+    private StepStats predict(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
+        VideoInfo video = keys.video();
+        if (inKeyFrames) {
+            Supplier<DetectStep> detecting = () -> DetectStep.of(
+                    video, keyFrames(), host, new TrainedDetector(model.open(), config.minScore(), object -> object));
+            return host.runner().run(key(keys, frames), frames, detecting, host.store(), progress);
+        }
+        return host.runner()
+                .run(
+                        key(keys, frames),
+                        frames,
+                        () -> PredictStep.of(
+                                model.open(), video, config, host.videos().apply(video)),
+                        host.store(),
+                        progress);
+    }
+}

@@ -1,0 +1,101 @@
+package io.flowcut.activities.segment;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.flowcut.activities.base.step.Lending;
+import io.flowcut.activities.base.step.Records;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.segment.crf.CrfStep;
+import io.flowcut.activities.segment.crf.MaskRefiner;
+import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.video.Host;
+import io.flowcut.workflows.config.CrfConfig;
+import io.flowcut.workflows.config.OutlineConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Refines masks that are given on a grid in every frame, by a dense CRF. */
+public final class CrfSegmenter implements Segmenter {
+    /** Refiners keep what depends on the size of the frames from chunk to chunk. With other settings, those of the last go. */
+    private static final LoadingCache<CrfConfig, Lending<MaskRefiner>> REFINERS = Caffeine.newBuilder()
+            .maximumSize(1)
+            .executor(Runnable::run)
+            .build(config -> new Lending<>(() -> new MaskRefiner(config), refiner -> {}));
+
+    private final Grid grid;
+    private final CrfConfig crf;
+    private final OutlineConfig outline;
+
+    /** The size of the cells of a proposer's masks. */
+    public enum Grid {
+        TOKENS,
+        FINE
+    }
+
+    private CrfSegmenter(PipelineConfig config, Grid grid) {
+        this.grid = grid;
+        crf = grid == Grid.FINE ? narrowed(config.crf()) : config.crf();
+        outline = config.outline();
+    }
+
+    /** The CRF, and SAM after it where the settings name one. */
+    public static Segmenter of(PipelineConfig config, Grid grid, TrackingRules tracking, ModelRuntime runtime) {
+        CrfSegmenter crf = new CrfSegmenter(config, grid);
+        return config.plan().samTracks()
+                ? new SamTrackingSegmenter(crf, config.outline().model(), tracking, runtime)
+                : crf;
+    }
+
+    /**
+     * The paper's settings are made to move a border by a whole token. Fine masks keep more of their thin parts, in less time, with a
+     * bilateral kernel that reaches less far and without the Gaussian one.
+     */
+    private static CrfConfig narrowed(CrfConfig crf) {
+        return new CrfConfig(
+                crf.enabled(),
+                crf.iterations(),
+                crf.confidence(),
+                crf.gaussianSxy(),
+                0,
+                0.3 * crf.bilateralSxy(),
+                2 * crf.bilateralSrgb(),
+                crf.bilateralCompat(),
+                crf.minIou(),
+                crf.maxSide(),
+                crf.minScore());
+    }
+
+    @Override
+    public boolean getsFineMasks() {
+        return grid == Grid.FINE;
+    }
+
+    @Override
+    public List<Record> settings() {
+        return List.of(crf, outline);
+    }
+
+    @Override
+    public StepKey key(Proposals proposals, FrameRange chunk) {
+        return CrfStep.key(proposals.objects().apply(chunk), crf);
+    }
+
+    @Override
+    public StepStats run(Proposals proposals, FrameRange chunk, Host host, StepProgress progress) {
+        VideoInfo video = proposals.keys().video();
+        Lending<MaskRefiner> lending = REFINERS.get(crf);
+        Supplier<CrfStep> refining = () -> new CrfStep(
+                video,
+                crf,
+                host.videos().apply(video),
+                Records.open(host.store(), proposals.objects().apply(chunk)),
+                (image, masks) -> lending.with(refiner -> refiner.process(image, masks)));
+        return host.runner().run(key(proposals, chunk), chunk, refining, host.store(), progress);
+    }
+}

@@ -1,0 +1,83 @@
+package io.flowcut.activities.segment;
+
+import io.flowcut.activities.base.step.Records;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.segment.sam.BoxSegmenter;
+import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.video.Host;
+import io.flowcut.workflows.config.OutlineConfig;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.ModelUse;
+import io.flowcut.workflows.video.StepStats;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Gives the objects of key frames their embeddings. Masks stay as they are, and boxes get theirs from SAM. */
+public final class KeyFrameSegmenter implements Segmenter {
+    private static final String DEFAULT_SAM = "sam2.1-hiera-tiny";
+
+    private final Optional<String> sam;
+    private final ModelRuntime runtime;
+    private final Supplier<Optional<Found>> found;
+
+    private record Found(ModelUse use, String identity) {}
+
+    private KeyFrameSegmenter(Optional<String> sam, ModelRuntime runtime) {
+        this.sam = sam;
+        this.runtime = runtime;
+        found = Lazy.of(() -> sam.map(name -> {
+            try (BoxSegmenter segmenter = new BoxSegmenter(runtime, name)) {
+                return new Found(segmenter.model().use(), segmenter.model().identity());
+            }
+        }));
+    }
+
+    /** For a proposer all of whose objects have masks. */
+    public static KeyFrameSegmenter ofMasks(ModelRuntime runtime) {
+        return new KeyFrameSegmenter(Optional.empty(), runtime);
+    }
+
+    public static KeyFrameSegmenter ofBoxes(OutlineConfig outline, ModelRuntime runtime) {
+        return new KeyFrameSegmenter(Optional.of(outline.byNetwork() ? outline.model() : DEFAULT_SAM), runtime);
+    }
+
+    /** Tells apart the networks that give other masks; empty without SAM. */
+    public String identity() {
+        return found.get().map(Found::identity).orElse("");
+    }
+
+    @Override
+    public Optional<String> sam() {
+        return sam;
+    }
+
+    @Override
+    public List<ModelUse> models() {
+        return found.get().map(Found::use).stream().toList();
+    }
+
+    @Override
+    public List<Record> settings() {
+        return sam.<Record>map(OutlineConfig::new).stream().toList();
+    }
+
+    @Override
+    public StepKey key(Proposals proposals, FrameRange chunk) {
+        return DetectionMasksStep.key(proposals.objects().apply(chunk), identity());
+    }
+
+    @Override
+    public StepStats run(Proposals proposals, FrameRange chunk, Host host, StepProgress progress) {
+        VideoKeys keys = proposals.keys();
+        Supplier<DetectionMasksStep> segmenting = () -> new DetectionMasksStep(
+                keys.video(),
+                keys.config().detector().tiles(),
+                host.videos().apply(keys.video()),
+                Records.open(host.store(), proposals.objects().apply(chunk)),
+                sam.map(name -> new BoxSegmenter(runtime, name)));
+        return host.runner().run(key(proposals, chunk), chunk, segmenting, host.store(), progress);
+    }
+}

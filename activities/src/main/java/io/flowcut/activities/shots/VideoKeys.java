@@ -1,0 +1,74 @@
+package io.flowcut.activities.shots;
+
+import io.flowcut.activities.base.step.ChunkedRecords;
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.RecordStore;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.flow.CoarseFlow;
+import io.flowcut.activities.flow.FlowStep;
+import io.flowcut.workflows.config.ChunkConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * The chunks of a video, and the keys of what all proposers share: flow, tokens and shots. They follow from the video, the settings and the
+ * digests of models, so that anybody can look up what exists.
+ *
+ * @param video the view
+ * @param estimator identity of what estimates optical flow
+ * @param objectness digest of that network; empty without it
+ */
+public record VideoKeys(VideoInfo video, PipelineConfig config, String estimator, String objectness) {
+    public StepKey flow(FrameRange chunk) {
+        return FlowStep.key(video, chunk, config, estimator);
+    }
+
+    public StepKey coarseFlow(FrameRange chunk) {
+        return CoarseFlow.key(flow(chunk));
+    }
+
+    public StepKey tokens(FrameRange chunk) {
+        return TokensStep.key(flow(chunk), objectness);
+    }
+
+    public StepKey shots() {
+        return Shots.key(flow(wholeVideo()));
+    }
+
+    public FrameRange wholeVideo() {
+        return new FrameRange(0, video.frames());
+    }
+
+    /** All chunks of the video, in order. */
+    public List<FrameRange> chunks() {
+        return new ComputedList<>(config.chunk().chunks(video.frames()), this::chunk);
+    }
+
+    /** The chunks that have some of these frames. */
+    public List<FrameRange> chunksOf(FrameRange frames) {
+        int size = config.chunk().frames();
+        return IntStream.rangeClosed(frames.first() / size, (frames.end() - 1) / size)
+                .mapToObj(this::chunk)
+                .toList();
+    }
+
+    private FrameRange chunk(int chunk) {
+        return FrameRange.ofChunk(chunk, config.chunk().frames(), video.frames());
+    }
+
+    /** The frames whose masks one activity makes, in order: chunks, or the longer windows through which SAM tracks. */
+    public List<FrameRange> windows() {
+        ChunkConfig windows = config.plan().windows(video.frames());
+        return new ComputedList<>(
+                windows.chunks(video.frames()), i -> FrameRange.ofChunk(i, windows.frames(), video.frames()));
+    }
+
+    /** Reads a step's records of the video, from a frame on. */
+    public ChunkedRecords records(RecordStore store, int first, Function<FrameRange, StepKey> key) {
+        return new ChunkedRecords(first, store, chunks(), chunk -> chunk, key);
+    }
+}
