@@ -17,7 +17,7 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0</url>
     </license>
   </licenses>
-  <!-- Maven Central asks for these; whoever publishes gives them (CONTRIBUTING.md). -->
+  <!-- Maven Central asks for these; whoever publishes gives them (tools/README.md). -->
   <url>${publisher.url}</url>
   <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
     <url>${publisher.url}</url>
@@ -55,6 +55,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <flowcut.shared>${maven.multiModuleProjectDirectory}/../shared</flowcut.shared>
+    <!-- The files that Javadoc shows; modules with public types name them. -->
+    <javadoc.sources>none</javadoc.sources>
     <temporal.version>1.38.0</temporal.version>
     <jackson.version>2.21.8</jackson.version>
     <javacpp.version>1.5.13</javacpp.version>
@@ -715,6 +717,24 @@
               </execution>
             </executions>
           </plugin>
+          <!-- Maven Central asks for Javadoc even of a module without public types. It gets one page that says so. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>no-api</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <classesDirectory>${project.basedir}/src/main/no-api</classesDirectory>
+                  <skipIfEmpty>true</skipIfEmpty>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
@@ -731,7 +751,19 @@
                   <use>false</use>
                   <detectOfflineLinks>false</detectOfflineLinks>
                   <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-                  <bottom>Only the types that docs/applications.md calls public stay compatible across releases.</bottom>
+                  <sourceFileIncludes>${javadoc.sources}</sourceFileIncludes>
+                  <!-- Internal types come from the module's jar, not from its sources. Javadoc 17 fails on sources of records that it does not show. -->
+                  <additionalDependencies>
+                    <additionalDependency>
+                      <groupId>${project.groupId}</groupId>
+                      <artifactId>${project.artifactId}</artifactId>
+                      <version>${project.version}</version>
+                    </additionalDependency>
+                  </additionalDependencies>
+                  <additionalOptions>
+                    <option>--source-path '${project.build.outputDirectory}'</option>
+                  </additionalOptions>
+                  <bottom>FlowCut's public Java API is in flowcut-workflows and flowcut-worker. Types without a page are internal.</bottom>
                 </configuration>
               </execution>
             </executions>

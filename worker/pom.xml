@@ -15,6 +15,7 @@
 
   <properties>
     <engines.folder>${project.build.directory}/engines</engines.folder>
+    <javadoc.sources>io/flowcut/worker/plugin/*.java</javadoc.sources>
   </properties>
 
   <dependencies>

@@ -5,6 +5,7 @@
 Needs FLOWCUT_RELEASE, JAPICMP_JAR, TEMPORAL_CLI and FLOWCUT_REFERENCE_PYTHON, as .ci/run sets them.
 """
 
+import html
 import json
 import os
 import pathlib
@@ -79,6 +80,11 @@ def compare(old, new):
         arguments += [f"--{side}", ";".join(map(str, jars))]
         arguments += [f"--{side}-classpath", os.pathsep.join(map(str, home.glob("lib/*.jar")))]
     return run("java", "-XX:TieredStopAtLevel=1", "-jar", os.environ["JAPICMP_JAR"], *arguments)
+
+
+def beside(module, kind):
+    """The sources or the Javadoc of a module, in the Maven repository of the release."""
+    return RELEASE / f"maven/io/flowcut/flowcut-{module}/{VERSION}/flowcut-{module}-{VERSION}-{kind}.jar"
 
 
 class ReleaseTest(unittest.TestCase):
@@ -323,11 +329,35 @@ class ReleaseTest(unittest.TestCase):
 
     def test_every_jar_has_its_sources_and_javadoc(self):
         for module in MODULES:
-            for kind, ending in (("sources", ".java"), ("javadoc", ".html")):
-                name = f"flowcut-{module}/{VERSION}/flowcut-{module}-{VERSION}-{kind}.jar"
-                with zipfile.ZipFile(RELEASE / "maven/io/flowcut" / name) as jar:
-                    found = [entry for entry in jar.namelist() if entry.startswith(f"io/flowcut/{module}/")]
-                self.assertTrue(any(entry.endswith(ending) for entry in found), name)
+            with zipfile.ZipFile(beside(module, "sources")) as jar:
+                self.assertTrue(any(re.fullmatch(rf"io/flowcut/{module}/.*\.java", one) for one in jar.namelist()))
+            with zipfile.ZipFile(beside(module, "javadoc")) as jar:
+                self.assertIn("index.html", jar.namelist(), module)
+
+    def test_the_javadoc_shows_what_is_public_and_nothing_else(self):
+        shown = set()
+        for module in MODULES:
+            with zipfile.ZipFile(beside(module, "javadoc")) as jar:
+                pages = (re.fullmatch(r"(io/flowcut/.*)/([A-Z][\w.]*)\.html", entry) for entry in jar.namelist())
+                shown |= {f"{page[1].replace('/', '.')}.{page[2].replace('.', '$')}" for page in pages if page}
+        self.assertIn("io.flowcut.workflows.api.LabelVideos", shown)
+        self.assertEqual({name for name in PUBLIC if name not in shown}, {"io.flowcut.workflows.api"})
+        # A nested type has no page without that of the type around it.
+        allowed = {name.partition("$")[0] for name in PUBLIC}
+        for name in shown:
+            self.assertTrue({name.partition("$")[0], name.rpartition(".")[0]} & allowed, f"{name} is not public")
+
+    def test_the_examples_of_the_javadoc_compile(self):
+        packages = "java.util io.flowcut.workflows io.flowcut.workflows.api io.flowcut.worker.plugin"
+        packages += " io.temporal.client io.temporal.serviceclient io.temporal.worker"
+        imports = "".join(f"import {package}.*;" for package in packages.split())
+        for module in ("workflows", "worker"):
+            with zipfile.ZipFile(beside(module, "javadoc")) as jar:
+                [example] = re.findall("<pre><code>(.*?)</code></pre>", jar.read("index.html").decode(), re.DOTALL)
+            source = self.folder / "Example.java"
+            source.write_text(f"{imports} class Example {{ void run() {{ {html.unescape(example)} }} }}")
+            done = run("javac", "-proc:none", "-cp", f"{self.program}/*:{self.program}/lib/*", source)
+            self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_the_chart_asks_for_the_image_of_this_version(self):
         with tarfile.open(RELEASE / f"flowcut-{VERSION}-image.tar") as image:

@@ -5,7 +5,7 @@ public final class TaskQueues {
     /** Workflows, and every step that no GPU would pay for: all of the default method. */
     public static final String CPU = "flowcut-cpu";
 
-    /** The steps that {@link io.flowcut.workflows.config.Plan#queue} sends here. */
+    /** Steps that run a network which the settings name, such as a detector or SAM. */
     public static final String GPU = "flowcut-gpu";
 
     /** Chunks of either queue that lost their hosts too often; for workers on nodes that are not preempted. */

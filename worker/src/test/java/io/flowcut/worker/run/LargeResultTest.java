@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The end of a run of very many videos: run.json lists all of them, and nothing in memory grows with their number. 1,500
- * of them by default; docs/operations.md has the command for 100,000.
+ * of them by default; the property flowcut.result.videos sets another number.
  */
 class LargeResultTest {
     private static final int VIDEOS = Integer.getInteger("flowcut.result.videos", 1_500);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A dataset of very many videos on Temporal's server for tests: what it costs, and that nothing of it grows with their
- * number. 2,000 of them by default; docs/operations.md has the command for 100,000.
+ * number. 2,000 of them by default; the property flowcut.scale.videos sets another number.
  */
 @Tag("slow")
 class DatasetScaleTest {

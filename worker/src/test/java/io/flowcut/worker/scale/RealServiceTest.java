@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(3600)
 @Tag("slow")
 class RealServiceTest {
-    /** Clips of {@link #manyClips}; docs/operations.md has the command for 500. */
+    /** Clips of {@link #manyClips}; the property sets another number. */
     private static final int CLIPS = Integer.getInteger("flowcut.real.clips", 6);
 
     private static final String API_KEY = "not-for-logs-temporal-api-key";

@@ -45,6 +45,7 @@ public interface LabellingControls {
      * How a video ended; every video reports that, just before its workflow closes.
      *
      * @param newer takes the place of {@code known} where not every release can read the report
+     * @hidden
      */
     @SignalMethod(name = VideoWorkflow.ENDED_SIGNAL)
     void videoEnded(@Nullable VideoEnd known, @Nullable Object newer);
