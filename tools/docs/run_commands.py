@@ -31,7 +31,8 @@ import tempfile
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").glob("*.md")), ROOT / "helm/flowcut/README.md"]
+PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").glob("*.md")), ROOT / "helm/flowcut/README.md",
+         ROOT / "tools/README.md"]
 MARK = re.compile(r"<!-- (?:run(?: (?:(?P<first>\d+)-)?(?P<last>\d+))?(?P<services> with services)?|not run: (?P<why>.+)|file (?P<file>[\w./]+)) -->$")
 COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo )")
 SECONDS = 600
