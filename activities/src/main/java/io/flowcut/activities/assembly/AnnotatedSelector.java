@@ -29,6 +29,7 @@ import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
@@ -55,8 +56,6 @@ import java.util.function.ToIntFunction;
  * that was left out would be learned as background. An image is a video of one frame. Good for one dataset.
  */
 final class AnnotatedSelector {
-    static final String LABELLED_BY = "annotated dataset";
-
     private static final Set<LabelFormat> FORMATS =
             EnumSet.of(LabelFormat.YOLO, LabelFormat.COCO, LabelFormat.YTVIS, LabelFormat.LABELME, LabelFormat.VOC);
     private static final StepKey MEASURE = StepKey.of("image facts", 1);
@@ -227,7 +226,7 @@ final class AnnotatedSelector {
                 1,
                 size.width(),
                 size.height(),
-                LABELLED_BY,
+                Provenance.ANNOTATED_DATASET,
                 offset,
                 count,
                 frame.ignored(),
@@ -280,7 +279,7 @@ final class AnnotatedSelector {
                 video.frames(),
                 size.width(),
                 size.height(),
-                LABELLED_BY,
+                Provenance.ANNOTATED_DATASET,
                 offset,
                 count,
                 null,

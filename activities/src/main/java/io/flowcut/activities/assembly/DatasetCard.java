@@ -7,7 +7,7 @@ import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.AssemblyConfig;
-import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Provenance;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ final class DatasetCard {
 
     private final WriteRequest request;
     private final String digest;
-    private final Set<String> labelledBy;
+    private final Set<Provenance> labelledBy;
     private final Map<String, Estimate> estimates;
     private final boolean corrected;
     private final LeftOut leftOut;
@@ -39,7 +39,7 @@ final class DatasetCard {
             WriteRequest request,
             String digest,
             Map<String, Map<String, Object>> statistics,
-            Set<String> labelledBy,
+            Set<Provenance> labelledBy,
             Reviews reviews,
             LeftOut leftOut) {
         estimates = reviews.estimates();
@@ -176,27 +176,31 @@ final class DatasetCard {
     /** Every way in which human annotation came into the labels. */
     private String supervision() {
         List<String> ways = new ArrayList<>();
-        if (labelledBy.contains(AnnotatedSelector.LABELLED_BY)) {
+        if (has(Provenance.Source.ANNOTATED_DATASET)) {
             ways.add("the masks of annotated datasets");
         }
-        if (labelledBy.stream().anyMatch(PipelineConfig::hasPrompts)) {
+        if (has(Provenance.Source.PROMPTS)) {
             ways.add("labels that were given as prompts");
         }
         if (corrected) {
             ways.add("corrections that people made");
         }
-        if (labelledBy.stream().anyMatch(PipelineConfig::isSupervised)) {
+        if (labelledBy.stream().anyMatch(Provenance::hasSupervisedNetwork)) {
             ways.add("networks that learned from human annotation");
         }
-        if (labelledBy.stream().anyMatch(PipelineConfig::hasTrainedModel)) {
+        if (has(Provenance.Source.TRAINED_MODEL)) {
             ways.add("a trained model, whose own dataset may have had human annotation");
         }
         return ways.isEmpty() ? "with no human annotation" : "with " + String.join(", and with ", ways);
     }
 
+    private boolean has(Provenance.Source source) {
+        return labelledBy.stream().anyMatch(method -> method.has(source));
+    }
+
     private String limits() {
-        List<String> methods = labelledBy.stream()
-                .filter(method -> !method.equals(AnnotatedSelector.LABELLED_BY))
+        List<Provenance> methods = labelledBy.stream()
+                .filter(method -> !method.has(Provenance.Source.ANNOTATED_DATASET))
                 .toList();
         boolean mixed = methods.size() < labelledBy.size();
         String given = mixed ? "The masks of annotated datasets are taken as they are, without these filters. " : "";
@@ -208,14 +212,14 @@ final class DatasetCard {
                 + methods.stream().map(DatasetCard::limit).distinct().sorted().collect(Collectors.joining("; ")) + ". ";
     }
 
-    private static String limit(String method) {
-        if (PipelineConfig.hasPrompts(method)) {
+    private static String limit(Provenance method) {
+        if (method.has(Provenance.Source.PROMPTS)) {
             return "they show the objects that were given as prompts, and others may be missing";
         }
-        if (PipelineConfig.hasTrainedModel(method)) {
+        if (method.has(Provenance.Source.TRAINED_MODEL)) {
             return "they show what a trained model found, and objects unlike those of its dataset may be missing";
         }
-        return method.startsWith(PipelineConfig.DETECTOR)
+        return method.has(Provenance.Source.DETECTOR)
                 ? "they show what a detector found, and small or hidden objects may be missing"
                 : "they show what moves against the camera, objects that move alike may be one, and what stands still is missing";
     }

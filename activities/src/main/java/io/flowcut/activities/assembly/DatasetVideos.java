@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.config.Provenance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -44,7 +45,7 @@ final class DatasetVideos {
             int frames,
             int width,
             int height,
-            String labelledBy,
+            Provenance labelledBy,
             long offset,
             int segments,
 
@@ -55,7 +56,7 @@ final class DatasetVideos {
             String split) {
         /** Whether its labels are those of an annotated dataset, and not FlowCut's. */
         boolean annotated() {
-            return labelledBy.equals(AnnotatedSelector.LABELLED_BY);
+            return labelledBy.has(Provenance.Source.ANNOTATED_DATASET);
         }
 
         /** The same for videos whose segments may be duplicates. Other regions of one file show other objects. */

@@ -14,7 +14,7 @@ import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
-import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ final class SegmentSelector {
         String key = StepKey.of(STEP, VERSION)
                 .input(run.digests().segments())
                 .input(run.digests().dataset())
-                .input(run.labelledBy())
+                .input(run.labelledBy().toString())
                 .input(request.labels())
                 .input(run.videos().stream()
                         .map(video -> video.uri() + " " + Json.text(video.coverage()) + " " + video.stride()
@@ -80,7 +80,8 @@ final class SegmentSelector {
     private SegmentSelection select(
             SelectRequest request, LabelRun run, Optional<TrackFile> tracks, StepProgress progress) {
         Map<String, LabelRun.SourceVideo> waiting = new TreeMap<>(run.byId());
-        SegmentFilter filter = new SegmentFilter(request.config(), PipelineConfig.hasPrompts(run.labelledBy()));
+        SegmentFilter filter =
+                new SegmentFilter(request.config(), run.labelledBy().has(Provenance.Source.PROMPTS));
         Dropped dropped = Dropped.NONE;
         try (SegmentFile file =
                         new SegmentFile(files, request.labels(), run.digests().segments());

@@ -17,6 +17,7 @@ import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
+import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -151,8 +153,12 @@ final class TrainingDataset {
             WriteRequest request, Side side, VideoSegments segments, OutputStream out, StepProgress progress)
             throws IOException {
         String description = "FlowCut training segments of " + request.name() + ", " + side.name;
-        try (YouTubeVisWriter writer =
-                new YouTubeVisWriter(out, description, String.join(", ", side.methods()), null, request.classes())) {
+        try (YouTubeVisWriter writer = new YouTubeVisWriter(
+                out,
+                description,
+                side.methods().stream().map(Provenance::toString).collect(Collectors.joining(", ")),
+                null,
+                request.classes())) {
             int passed = 0;
             for (DatasetVideo video : side.videos) {
                 IndexedVideo indexed = video.video();
@@ -243,8 +249,8 @@ final class TrainingDataset {
                     .toList();
         }
 
-        Set<String> methods() {
-            TreeSet<String> methods = new TreeSet<>();
+        Set<Provenance> methods() {
+            Set<Provenance> methods = new TreeSet<>(Comparator.comparing(Provenance::toString));
             for (DatasetVideo video : videos) {
                 video.sources().forEach(source -> methods.add(source.video().labelledBy()));
             }

@@ -11,7 +11,7 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.AssemblyConfig;
-import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -147,7 +147,7 @@ final class VideoSegments {
     private Map<Integer, Choice> choose(DatasetVideo video) throws IOException {
         Map<Integer, Choice> choices = new HashMap<>();
         for (Source source : video.sources()) {
-            boolean prompted = PipelineConfig.hasPrompts(source.video().labelledBy());
+            boolean prompted = source.video().labelledBy().has(Provenance.Source.PROMPTS);
             Map<Integer, Long> given = new HashMap<>();
             DoubleSummaryStatistics scores = new DoubleSummaryStatistics();
             read(source, selected -> {

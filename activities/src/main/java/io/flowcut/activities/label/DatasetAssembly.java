@@ -23,7 +23,7 @@ import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.ArtifactRef;
-import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -117,7 +117,9 @@ public final class DatasetAssembly {
         try (FileSystem.Draft annotations = output.stage(OutputNames.ANNOTATIONS);
                 FileSystem.Draft segments = output.stage(OutputNames.SEGMENTS)) {
             String name = request.name();
-            String method = totals.hasPrompts() ? PipelineConfig.withPrompts(labelledBy) : labelledBy;
+            String method = totals.hasPrompts()
+                    ? Provenance.of(labelledBy).withPrompts().toString()
+                    : labelledBy;
             writeAnnotations(
                     videos,
                     passed,

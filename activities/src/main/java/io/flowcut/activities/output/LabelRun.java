@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * @param estimate from a review; null where there is none
  */
 public record LabelRun(
-        String labelledBy,
+        Provenance labelledBy,
         Digests digests,
         Config config,
         List<SourceVideo> videos,

@@ -46,7 +46,9 @@ public final class ClassOptions {
 
     /** Whether a run names its tracks by a list of classes, but does not look for every instance of these. */
     static boolean suggestCompleteLabels(PipelineConfig config) {
-        return config.classes().byText() && !PipelineConfig.findsEveryInstance(config.labelledBy());
+        return config.classes().byText()
+                && !config.detector().named()
+                && !config.prompts().given();
     }
 
     /** An empty setting would turn a feature off without a word. */

@@ -16,7 +16,6 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.PendingCorrections;
-import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,8 +136,7 @@ final class ExportCommand extends BaseCommand {
         export.notes().forEach(this::note);
         if (!complete
                 && (format == ExportFormat.yolo || format == ExportFormat.yolo_boxes)
-                && run.filter(one -> !PipelineConfig.findsEveryInstance(one.labelledBy()))
-                        .isPresent()) {
+                && run.filter(one -> !one.labelledBy().findsEveryInstance()).isPresent()) {
             note(ClassOptions.NOT_EVERY_INSTANCE);
         }
         return ExitCode.DONE;

@@ -28,7 +28,7 @@ import io.flowcut.worker.report.RunSummary.Step;
 import io.flowcut.worker.report.RunSummary.Video;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
-import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -84,7 +84,7 @@ final class SummaryBuilder {
                 RunSummary.FORMAT_VERSION,
                 name,
                 result.failedVideos() == 0 ? "done" : "doneWithSkippedVideos",
-                prompted ? PipelineConfig.withPrompts(labelledBy) : labelledBy,
+                prompted ? Provenance.of(labelledBy).withPrompts().toString() : labelledBy,
                 new BuildInfo().versions(),
                 started.truncatedTo(ChronoUnit.SECONDS).toString(),
                 seconds,

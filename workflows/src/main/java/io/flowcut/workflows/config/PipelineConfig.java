@@ -4,7 +4,6 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -33,9 +32,6 @@ public record PipelineConfig(
 
     /** What {@link #labelledBy} begins with for tracks from the labels of a user. */
     public static final String PROMPTS = "prompts";
-
-    private static final String AND = " and ";
-    private static final String OUTLINES = ", outlines by ";
 
     public static final PipelineConfig DEFAULT = new PipelineConfig(
             ChunkConfig.DEFAULT,
@@ -141,32 +137,7 @@ public record PipelineConfig(
                     case MODEL -> MODEL;
                     case MOTION, CUTS -> features.name();
                 })
-                .collect(Collectors.joining(AND));
-        return outline.byNetwork() ? found + OUTLINES + outline.name() : found;
-    }
-
-    /** A method, as {@link #labelledBy} says it, of a run in which a manifest may have given single videos their prompts. */
-    public static String withPrompts(String labelledBy) {
-        return hasPrompts(labelledBy) ? labelledBy : PROMPTS + AND + labelledBy;
-    }
-
-    /** Whether a method starts from the user's own labels. */
-    public static boolean hasPrompts(String labelledBy) {
-        return labelledBy.startsWith(PROMPTS);
-    }
-
-    /** Whether a method has prompts, or a detector or SAM, which learn from human annotation. */
-    public static boolean isSupervised(String labelledBy) {
-        return findsEveryInstance(labelledBy) || labelledBy.contains(OUTLINES);
-    }
-
-    /** Whether a method has a model that FlowCut trained. */
-    public static boolean hasTrainedModel(String labelledBy) {
-        return List.of(labelledBy.split(AND + "|" + OUTLINES, -1)).contains(MODEL);
-    }
-
-    /** Whether a method labels objects that stand still as well. */
-    public static boolean findsEveryInstance(String labelledBy) {
-        return labelledBy.startsWith(DETECTOR) || labelledBy.startsWith(PROMPTS);
+                .collect(Collectors.joining(Provenance.AND));
+        return outline.byNetwork() ? found + Provenance.MASKS_BY + outline.name() : found;
     }
 }
