@@ -3,6 +3,7 @@ package io.flowcut.activities;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.evaluation.davis.DavisEvaluator;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
+import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.mask2former.Mask2FormerLearner;
@@ -148,7 +149,7 @@ public final class Benchmarks {
                 1,
                 true);
         Path davis = Golden.folder("davis");
-        DavisEvaluator.Truth judo = new DavisEvaluator.Truth("judo", davis.resolve("gt/judo"));
+        Clip judo = new Clip("judo", davis.resolve("gt/judo"));
         DavisEvaluator evaluator = new DavisEvaluator(DavisEvaluator.Task.UNSUPERVISED, DavisEvaluator.MAX_PROPOSALS);
         time("davis", () -> evaluator.evaluate(List.of(judo), davis.resolve("pred")), 1, true);
     }

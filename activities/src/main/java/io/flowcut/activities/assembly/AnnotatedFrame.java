@@ -63,12 +63,11 @@ record AnnotatedFrame(
                         tracked && identity != null ? identity : -1L - objects.size(),
                         new Segment.SegmentObject(1, List.of(mask), label.category()),
                         (one, other) -> new Segment.SegmentObject(
-                                1, List.of(Rle.merge(List.of(one.masks().get(0), mask), false)), one.category()));
+                                1, List.of(one.masks().get(0).or(mask)), one.category()));
                 used.add(label);
             }
         }
-        return new AnnotatedFrame(
-                index, file.name(), objects, ignored.isEmpty() ? null : Rle.merge(ignored, false), used);
+        return new AnnotatedFrame(index, file.name(), objects, ignored.isEmpty() ? null : Rle.union(ignored), used);
     }
 
     /** Whether both frames show the same objects, so that their segment lacks none. */

@@ -1,7 +1,6 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
-import io.flowcut.activities.assembly.LabelsByImage.Source;
 import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
@@ -14,14 +13,17 @@ import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.activities.formats.labels.LabelFile;
 import io.flowcut.activities.formats.labels.LabelFormat;
 import io.flowcut.activities.formats.labels.LabelSet;
+import io.flowcut.activities.formats.labels.LabelSpill;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.formats.labels.ReadOptions;
+import io.flowcut.activities.formats.labels.Shape;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.StillImage;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.input.FolderListing;
+import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.activities.video.input.VideoIds;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
@@ -48,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
@@ -67,11 +70,18 @@ final class AnnotatedSelector {
     private final StepProgress progress;
     private final Set<String> classes = new LinkedHashSet<>();
     private final List<String> missing = new ArrayList<>();
+
+    /** The labels of each image, in the order in which the images were named. */
+    private final Map<Source, List<Label>> byImage = new LinkedHashMap<>();
+
     private int read;
     private long segments;
     private long empty;
     private long incomplete;
     private long withoutMask;
+
+    /** An image with the file that labels it. Two files may give different images one name. */
+    private record Source(LabelFile file, Label.Image image) {}
 
     AnnotatedSelector(Storage storage, SelectRequest request, StepProgress progress) {
         this.storage = storage;
@@ -86,8 +96,8 @@ final class AnnotatedSelector {
                 ReadOptions.parse("assembly.format", request.config().format(), List.of(), "--set assembly.format=");
         return LabelSet.with(storage, place, options, folder -> false, progress, set -> {
             try (SelectionWriter writer = new SelectionWriter(storage.artifacts());
-                    LabelsByImage labels = new LabelsByImage(storage.artifacts().spills())) {
-                select(set, labels, writer);
+                    LabelSpill spill = new LabelSpill(storage.artifacts())) {
+                select(set, spill, writer);
                 ClassNames.check(
                         classes.stream()
                                 .filter(name -> !name.equals(ClassNames.NONE))
@@ -102,7 +112,7 @@ final class AnnotatedSelector {
         });
     }
 
-    private void select(LabelSet set, LabelsByImage labels, SelectionWriter writer) {
+    private void select(LabelSet set, LabelSpill spill, SelectionWriter writer) {
         if (!FORMATS.contains(set.format())) {
             throw needsPrompts(
                     "holds " + set.format().title() + ", not a YOLO, COCO, YouTube-VIS, LabelMe or Pascal VOC dataset");
@@ -111,19 +121,28 @@ final class AnnotatedSelector {
             throw FlowCutException.badInput(
                     place.toString(), "is a zip, in which training cannot read images; unpack it");
         }
-        set.read(labels::add);
-        if (!labels.hasMasks()) {
+        Set<String> withMasks = new TreeSet<>(new NaturalOrder());
+        set.read((file, label) -> {
+            List<Label> ofImage = byImage.computeIfAbsent(new Source(file, label.image()), image -> spill.newList());
+            if (label.shape().kind() != Shape.Kind.NONE) {
+                ofImage.add(label);
+            }
+            if (label.shape().givesMask()) {
+                withMasks.add(Objects.requireNonNullElse(label.category(), ClassNames.NONE));
+            }
+        });
+        if (withMasks.isEmpty()) {
             throw needsPrompts("has no masks to train on, only boxes or upright rectangles");
         }
         classes.addAll(set.classes());
-        classes.addAll(labels.classes());
+        classes.addAll(withMasks);
         // Several files of labels may name one image.
         Map<FileSystem.Entry, List<Source>> stills = new LinkedHashMap<>();
-        for (Map<Source, LabelFile> video : videos(set, labels)) {
+        for (Map<Source, LabelFile> video : videos(set)) {
             Source first = video.keySet().iterator().next();
             if (video.size() > 1) {
-                addVideo(set, video, labels, writer);
-            } else if (labels.hasLabels(first)) {
+                addVideo(set, video, writer);
+            } else if (!labels(first).isEmpty()) {
                 video.forEach((image, file) -> stills.computeIfAbsent(file.entry(), none -> new ArrayList<>())
                         .add(image));
             } else {
@@ -136,13 +155,17 @@ final class AnnotatedSelector {
                 List.copyOf(stills.keySet()),
                 this::measure,
                 (file, facts) -> stills.getOrDefault(file, List.of())
-                        .forEach(image ->
-                                addImage(set, file.location(), ImageFacts.of(facts), labels.of(image), writer)));
+                        .forEach(image -> addImage(
+                                set, file.location(), ImageFacts.of(facts), List.copyOf(labels(image)), writer)));
         if (segments == 0 && !missing.isEmpty()) {
             throw FlowCutException.badInput(
                     place.toString(),
                     "its images were not found in it or beside it: " + FolderListing.some(missing, NAMED));
         }
+    }
+
+    private List<Label> labels(Source image) {
+        return byImage.getOrDefault(image, List.of());
     }
 
     private record ImageFacts(FrameSize size, String digest) {
@@ -169,9 +192,9 @@ final class AnnotatedSelector {
     }
 
     /** The frames of each video with their files. In YouTube-VIS a video is a folder. */
-    private Collection<Map<Source, LabelFile>> videos(LabelSet set, LabelsByImage labels) {
+    private Collection<Map<Source, LabelFile>> videos(LabelSet set) {
         Map<Object, Map<Source, LabelFile>> videos = new LinkedHashMap<>();
-        for (Source source : labels.images()) {
+        for (Source source : byImage.keySet()) {
             boolean frame =
                     set.format() == LabelFormat.YTVIS && source.image().name().contains("/");
             set.image(source.file(), source.image())
@@ -184,15 +207,15 @@ final class AnnotatedSelector {
                                                     : source,
                                             any -> new LinkedHashMap<>())
                                     .put(source, file),
-                            () -> miss(set, source, labels));
+                            () -> miss(set, source));
             progress.finished(++read);
         }
         return videos.values();
     }
 
-    private void miss(LabelSet set, Source source, LabelsByImage labels) {
+    private void miss(LabelSet set, Source source) {
         missing.add(FlowCutException.oneLine(source.image().name()));
-        set.counter().leaveOut("objects whose images are missing", objects(labels.of(source)));
+        set.counter().leaveOut("objects whose images are missing", objects(labels(source)));
     }
 
     private static long objects(List<Label> labels) {
@@ -212,7 +235,7 @@ final class AnnotatedSelector {
     private void addImage(LabelSet set, Location file, ImageFacts image, List<Label> labels, SelectionWriter writer) {
         progress.finished(++read);
         FrameSize size = image.size();
-        AnnotatedFrame frame = AnnotatedFrame.of(0, file, size, labels, false);
+        AnnotatedFrame frame = AnnotatedFrame.of(0, file, size, labels, /* tracked= */ false);
         count(set, frame, labels);
         if (frame.objects().isEmpty()) {
             empty++;
@@ -234,7 +257,7 @@ final class AnnotatedSelector {
     }
 
     /** Frames with the same objects are paired as FlowCut's are. A frame without such a partner is a still image. */
-    private void addVideo(LabelSet set, Map<Source, LabelFile> files, LabelsByImage labels, SelectionWriter writer) {
+    private void addVideo(LabelSet set, Map<Source, LabelFile> files, SelectionWriter writer) {
         Location first = files.values().iterator().next().location();
         Location folder = first.parent();
         VideoInfo video = new VideoProber(storage)
@@ -244,10 +267,10 @@ final class AnnotatedSelector {
         FrameSize size = new FrameSize(video.width(), video.height());
         Deque<AnnotatedFrame> window = new ArrayDeque<>();
         Map<Integer, AnnotatedFrame> unpaired = new TreeMap<>();
-        inOrder(video, files, image -> miss(set, image, labels)).forEach((index, image) -> {
-            List<Label> given = labels.of(image);
+        inOrder(video, files, image -> miss(set, image)).forEach((index, image) -> {
+            List<Label> given = List.copyOf(labels(image));
             AnnotatedFrame frame = AnnotatedFrame.of(
-                    index, Objects.requireNonNull(files.get(image)).location(), size, given, true);
+                    index, Objects.requireNonNull(files.get(image)).location(), size, given, /* tracked= */ true);
             if (frame.ignored() == null) {
                 count(set, frame, given);
             }

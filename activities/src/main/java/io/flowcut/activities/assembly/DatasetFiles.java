@@ -21,7 +21,7 @@ final class DatasetFiles {
 
     /** Whether a place may hold such a dataset, and is no output of FlowCut's. */
     static boolean isDataset(FileSystem files, Location place) {
-        if (files.stat(place).filter(entry -> !entry.folder()).isEmpty()) {
+        if (!files.isFile(place)) {
             return !isOutput(files, place) && !labelFiles(files, place).isEmpty();
         }
         if (Set.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS).contains(place.name())
@@ -39,7 +39,7 @@ final class DatasetFiles {
     }
 
     private static List<Location> labelFiles(FileSystem files, Location place) {
-        if (files.stat(place).filter(entry -> !entry.folder()).isPresent()) {
+        if (files.isFile(place)) {
             return List.of(place);
         }
         List<Location> found = new ArrayList<>();

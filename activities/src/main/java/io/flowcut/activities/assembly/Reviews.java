@@ -27,7 +27,7 @@ final class Reviews {
         for (SegmentSelection selection : selections) {
             Location folder = Location.of(selection.labels());
             // An annotated dataset may be a single file.
-            if (files.stat(folder).filter(FileSystem.Entry::folder).isPresent()) {
+            if (files.isFolder(folder)) {
                 LabelRun.find(files, folder).ifPresent(run -> {
                     corrected = corrected || CheckedTracks.correctsAny(files, folder, run.videos());
                     Optional.ofNullable(run.estimate()).ifPresent(one -> estimates.put(selection.labels(), one));

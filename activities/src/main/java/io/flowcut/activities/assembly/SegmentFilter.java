@@ -1,9 +1,9 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
-import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.track.MaskMatcher;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
@@ -112,7 +112,7 @@ final class SegmentFilter {
     }
 
     Verdict judge(Segment.SegmentObject object, List<Integer> frames) {
-        if (object.isTrue() || frames.stream().allMatch(frame -> Coverage.has(complete, frame))) {
+        if (object.isTrue() || frames.stream().allMatch(frame -> FrameRanges.contain(complete, frame))) {
             return Verdict.KEPT;
         }
         if (object.score() < config.minScore()) {

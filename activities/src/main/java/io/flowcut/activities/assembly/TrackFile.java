@@ -3,7 +3,7 @@ package io.flowcut.activities.assembly;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.objects.Track;
@@ -34,7 +34,7 @@ final class TrackFile {
     }
 
     private TrackFile(Path file) {
-        dataset = new DatasetOpener(Optional.empty()).open(file);
+        dataset = DatasetFinder.open(file);
         classes = dataset.categoryNames();
         dataset.videos().forEach(video -> videos.put(video.name(), video));
     }

@@ -91,8 +91,8 @@ final class TrainingDataset {
                             + dropped.objects().text());
         }
         VideoSegments segments = new VideoSegments(files, request.config());
-        Side train = new Side("train", videos, false);
-        Side val = new Side("val", videos, true);
+        Side train = new Side("train", videos);
+        Side val = new Side("val", videos);
         if (val.videos.isEmpty() && request.config().valShare() > 0) {
             warnings.add("only one video: nothing is kept for validation");
         }
@@ -242,10 +242,10 @@ final class TrainingDataset {
         private final SplitStatistics statistics = new SplitStatistics();
         private Dropped dropped = Dropped.NONE;
 
-        Side(String name, DatasetVideos all, boolean validation) {
+        Side(String name, DatasetVideos all) {
             this.name = name;
             videos = all.all().stream()
-                    .filter(video -> video.validation() == validation)
+                    .filter(video -> video.validation() == name.equals("val"))
                     .toList();
         }
 

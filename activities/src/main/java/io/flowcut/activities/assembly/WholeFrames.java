@@ -102,7 +102,7 @@ final class WholeFrames {
     }
 
     private static Map<Rle, Integer> tracksByMask(List<Seen<Track>> frame) {
-        return frame.stream().collect(Collectors.toMap(seen -> seen.mask().mask(), Seen::index, (one, other) -> one));
+        return frame.stream().collect(Collectors.toMap(Seen::pixels, Seen::index, (one, other) -> one));
     }
 
     /**
@@ -114,11 +114,11 @@ final class WholeFrames {
         Set<Rle> shown =
                 objects.stream().map(object -> object.masks().get(side)).collect(Collectors.toSet());
         List<Seen<Track>> lacking = new ArrayList<>(frame);
-        lacking.removeIf(seen -> shown.contains(seen.mask().mask()));
-        frame.forEach(seen -> shown.remove(seen.mask().mask()));
+        lacking.removeIf(seen -> shown.contains(seen.pixels()));
+        frame.forEach(seen -> shown.remove(seen.pixels()));
         if (!shown.isEmpty() && !lacking.isEmpty()) {
-            Rle parts = Rle.merge(List.copyOf(shown), false);
-            lacking.removeIf(seen -> seen.mask().mask().liesMostlyIn(parts));
+            Rle parts = Rle.union(List.copyOf(shown));
+            lacking.removeIf(seen -> seen.pixels().liesMostlyIn(parts));
         }
         return lacking;
     }
@@ -135,8 +135,7 @@ final class WholeFrames {
 
     private static SegmentObject object(Seen<Track> first, Seen<Track> second) {
         Track track = first.track();
-        return new SegmentObject(
-                track.score(), List.of(first.mask().mask(), second.mask().mask()), track.className());
+        return new SegmentObject(track.score(), List.of(first.pixels(), second.pixels()), track.className());
     }
 
     private void note(Segment pair) {
@@ -167,8 +166,7 @@ final class WholeFrames {
 
     private static String digest(List<Seen<Track>> frame) {
         Sha256 digest = new Sha256();
-        frame.forEach(
-                seen -> digest.text(seen.index() + " " + seen.mask().mask().compressed()));
+        frame.forEach(seen -> digest.text(seen.index() + " " + seen.pixels().compressed()));
         return digest.hex();
     }
 

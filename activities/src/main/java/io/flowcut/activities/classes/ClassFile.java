@@ -156,7 +156,7 @@ public final class ClassFile {
     /** @throws FlowCutException of type BadInput when there is no such file */
     public static Location require(FileSystem files, String file) {
         Location place = Location.of(file);
-        if (files.stat(place).filter(entry -> !entry.folder()).isEmpty()) {
+        if (!files.isFile(place)) {
             throw missing(file);
         }
         return place;

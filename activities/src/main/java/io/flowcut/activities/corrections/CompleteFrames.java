@@ -7,13 +7,12 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,11 +67,7 @@ public final class CompleteFrames {
     public List<FrameRange> of(VideoInfo video) {
         LabelledFrames labelled = video.labelled();
         List<FrameRange> all = byFile.isEmpty() ? List.of() : byFile.getOrDefault(name(video), List.of());
-        return all.stream()
-                .filter(range -> range.first() < labelled.end() && labelled.first() < range.end())
-                .map(range -> new FrameRange(
-                        Math.max(range.first(), labelled.first()), Math.min(range.end(), labelled.end())))
-                .toList();
+        return FrameRanges.within(all, labelled.first(), labelled.end());
     }
 
     /** Stores the complete frames of a video. Those beyond its labelled range belong to other parts of it, and stay. */
@@ -83,25 +78,11 @@ public final class CompleteFrames {
         String name = name(video);
         FrameRange own =
                 new FrameRange(video.labelled().first(), video.labelled().end());
-        List<FrameRange> all = marked(byFile.getOrDefault(name, List.of()), own, false);
-        for (FrameRange range : frames) {
-            all = marked(all, range, true);
-        }
+        List<FrameRange> all =
+                FrameRanges.with(FrameRanges.without(byFile.getOrDefault(name, List.of()), List.of(own)), frames);
         Stored stored = new Stored(video.source().videoId(), all);
         files.write(folder.resolve(name), out -> out.write(Json.line(stored)));
         byFile.put(name, all);
-    }
-
-    /** Ranges with one more, or without the frames of one. */
-    static List<FrameRange> marked(List<FrameRange> ranges, FrameRange range, boolean complete) {
-        BitSet frames = new BitSet();
-        ranges.forEach(one -> frames.set(one.first(), one.end()));
-        frames.set(range.first(), range.end(), complete);
-        List<FrameRange> runs = new ArrayList<>();
-        for (int first = frames.nextSetBit(0); first >= 0; first = frames.nextSetBit(frames.nextClearBit(first))) {
-            runs.add(new FrameRange(first, frames.nextClearBit(first)));
-        }
-        return runs;
     }
 
     private String name(VideoInfo video) {

@@ -16,6 +16,7 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,48 +34,48 @@ public final class CvatImport {
 
     private final Path path;
     private final CvatFile file;
-    private final boolean classes;
-    private final boolean approve;
+    private final Set<Option> options;
 
-    /** Whether the tracks have names, so that an export had them as labels. */
-    private final boolean named;
-
-    private final boolean overwrite;
+    /** How a file is taken. */
+    public enum Option {
+        /** The labels of tracks are kept. */
+        CLASSES,
+        /** Tracks that were left as they are count as checked. */
+        APPROVE,
+        /** The tracks have names, which an export had as labels. A label that differs is a person's, and is always kept. */
+        NAMED_TRACKS,
+        /** The file also takes back corrections that were made after its export. */
+        OVERWRITE
+    }
 
     /**
      * Reads a file.
      *
-     * @param classes whether the labels of tracks are kept
-     * @param approve whether tracks that were left as they are count as checked
      * @throws FlowCutException of type BadInput that names the place when it cannot be understood
      */
-    public CvatImport(Path path, boolean classes, boolean approve) {
-        this(path, CvatFile.read(path), classes, approve, false, false);
+    public CvatImport(Path path) {
+        this(path, CvatFile.read(path), Set.of());
     }
 
-    private CvatImport(Path path, CvatFile file, boolean classes, boolean approve, boolean named, boolean overwrite) {
+    private CvatImport(Path path, CvatFile file, Set<Option> options) {
         this.path = path;
         this.file = file;
-        this.classes = classes;
-        this.approve = approve;
-        this.named = named;
-        this.overwrite = overwrite;
+        this.options = options;
     }
 
-    /** The same for tracks that have names: a label that differs from a track's name is a person's, and is always kept. */
-    public CvatImport ofNamedTracks() {
-        return new CvatImport(path, file, classes, approve, true, overwrite);
+    /** The same file with one more option, if that is wanted. */
+    public CvatImport with(Option option, boolean wanted) {
+        return wanted ? new CvatImport(path, file, EnumSet.of(option, options.toArray(Option[]::new))) : this;
     }
 
-    /** The same, where the file also takes back corrections that were made after its export. */
-    public CvatImport overwriting() {
-        return new CvatImport(path, file, classes, approve, named, true);
+    private boolean has(Option option) {
+        return options.contains(option);
     }
 
     /** The labels of its tracks that are classes, and are not kept. */
     public List<String> droppedLabels() {
         return tasks().stream()
-                .filter(task -> !classes && !named)
+                .filter(task -> !has(Option.CLASSES) && !has(Option.NAMED_TRACKS))
                 .flatMap(task -> task.tracks().stream())
                 .map(track -> category(track.label()))
                 .filter(label -> !label.equals(Corrections.OBJECT))
@@ -102,7 +103,7 @@ public final class CvatImport {
     /** The classes of the file in the order of its label list; none where labels are not kept. */
     public List<String> classes() {
         return file.labels().stream()
-                .filter(label -> classes && !label.equals(CHECK))
+                .filter(label -> has(Option.CLASSES) && !label.equals(CHECK))
                 .toList();
     }
 
@@ -154,14 +155,14 @@ public final class CvatImport {
         }
         Set<Integer> checked =
                 earlier.tracks().stream().map(one -> one.track().id()).collect(Collectors.toSet());
-        CvatMatching matching =
-                new CvatMatching(task, video, known, new CvatMatching.Later(checked, ofOtherParts, overwrite));
+        CvatMatching matching = new CvatMatching(
+                task, video, known, new CvatMatching.Later(checked, ofOtherParts, has(Option.OVERWRITE)));
         List<CvatObject> all = matching.objects();
         List<CvatObject> objects = all.stream()
                 .filter(object -> !(foreign && task.exported() && object.looksUntouched())
                         // Of earlier tracks, it is not known which labels were the model's.
-                        || approve
-                        || (!named
+                        || has(Option.APPROVE)
+                        || (!has(Option.NAMED_TRACKS)
                                 && !category(Optional.of(object.label()), Optional.empty())
                                         .equals(Corrections.OBJECT)))
                 .toList();
@@ -190,7 +191,7 @@ public final class CvatImport {
             boolean renamed = !category.equals(Corrections.OBJECT)
                     && before.filter(track -> track.className().equals(category))
                             .isEmpty();
-            boolean approved = match.label().isPresent() && (approve || renamed);
+            boolean approved = match.label().isPresent() && (has(Option.APPROVE) || renamed);
             // Exports put all on layer 0.
             Map<Integer, Integer> layers = match.layers().isEmpty()
                     ? earlierCheck.map(CheckedTrack::layers).orElse(Map.of())
@@ -244,10 +245,10 @@ public final class CvatImport {
     private String category(Optional<String> label, Optional<CheckedTrack> earlier) {
         String before = earlier.map(CheckedTrack::category).orElse(Corrections.OBJECT);
         // Review puts "check" in the place of a track's name, and a file may be older than a name.
-        return label.filter(name -> (named || classes) && !name.equals(CHECK))
+        return label.filter(name -> (has(Option.NAMED_TRACKS) || has(Option.CLASSES)) && !name.equals(CHECK))
                 .filter(name -> !name.equals(Corrections.OBJECT)
-                        || overwrite
-                        || (classes && file.labels().contains(before)))
+                        || has(Option.OVERWRITE)
+                        || (has(Option.CLASSES) && file.labels().contains(before)))
                 .orElse(before);
     }
 

@@ -60,7 +60,7 @@ record CvatObject(
             });
             piece.values().removeIf(mask -> mask.area() == 0);
             BinaryOperator<Rle> corrected = (here, there) -> untouched.contains(here) == untouched.contains(there)
-                    ? union(here, there)
+                    ? here.or(there)
                     : untouched.contains(here) ? there : here;
             parts.stream()
                     .filter(part -> Pieces.fit(part, piece))
@@ -70,15 +70,11 @@ record CvatObject(
                             () -> parts.add(piece));
         }
         NavigableMap<Integer, Rle> masks = new TreeMap<>();
-        parts.forEach(part -> part.forEach((frame, mask) -> masks.merge(frame, mask, CvatObject::union)));
+        parts.forEach(part -> part.forEach((frame, mask) -> masks.merge(frame, mask, Rle::or)));
         Set<Integer> outdated = masks.keySet().stream()
                 .filter(frame -> replaced.contains(masks.get(frame)))
                 .collect(Collectors.toSet());
         return new CvatObject(group, masks, known, outdated);
-    }
-
-    private static Rle union(Rle one, Rle other) {
-        return one.equals(other) ? one : Rle.merge(List.of(one, other), false);
     }
 
     /** Tells of the mask of a track in each frame: one that was drawn, or one that nobody touched. */

@@ -45,10 +45,10 @@ final class Occlusion {
         List<Seen<Track>> frontToBack = frame.stream()
                 .sorted(Comparator.comparing((Seen<Track> seen) -> -layer(seen))
                         .thenComparing(seen -> !isChecked(seen))
-                        .thenComparing(seen -> seen.mask().mask().area())
+                        .thenComparing(seen -> seen.pixels().area())
                         .thenComparing(seen -> seen.track().id()))
                 .toList();
-        List<Rle> masks = frontToBack.stream().map(seen -> seen.mask().mask()).toList();
+        List<Rle> masks = frontToBack.stream().map(Seen::pixels).toList();
         // A checked mask is hidden by all before it, and any other by those up to the last checked one.
         int hiding = 0;
         for (int i = 0; i < masks.size(); i++) {

@@ -3,6 +3,7 @@ package io.flowcut.activities.corrections;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
@@ -39,12 +40,10 @@ public final class TrackEdits {
 
     private List<FrameRange> complete;
 
-    /** @param found the tracks of the labelling, without corrections */
-    public TrackEdits(List<Track> found, Corrections earlier) {
-        this(found, earlier, List.of());
-    }
-
-    /** @param complete as {@link CompleteFrames} has them */
+    /**
+     * @param found the tracks of the labelling, without corrections
+     * @param complete as {@link CompleteFrames} has them
+     */
     public TrackEdits(List<Track> found, Corrections earlier, List<FrameRange> complete) {
         this.complete = complete;
         earlier.merge(found).forEach(track -> tracks.put(track.id(), track));
@@ -76,7 +75,7 @@ public final class TrackEdits {
         Map<Integer, Integer> layers = new HashMap<>();
         String category = Corrections.OBJECT;
         for (int id : ids) {
-            masks(id).forEach((frame, mask) -> masks.merge(frame, mask, (a, b) -> Rle.merge(List.of(a, b), false)));
+            masks(id).forEach((frame, mask) -> masks.merge(frame, mask, Rle::or));
             layers(id).forEach((frame, layer) -> layers.merge(frame, layer, Math::max));
             category = category.equals(Corrections.OBJECT) ? track(id).className() : category;
             delete(id);
@@ -158,19 +157,20 @@ public final class TrackEdits {
         return id;
     }
 
-    /**
-     * Says that no object is missing in some frames, or takes that back. The tracks that are seen there are accepted, so that they outlast
-     * another labelling.
-     */
-    public void mark(FrameRange frames, boolean isComplete) {
-        complete = CompleteFrames.marked(complete, frames, isComplete);
+    /** Says that no object is missing in some frames. The tracks that are seen there are accepted, so that they outlast another labelling. */
+    public void markComplete(FrameRange frames) {
+        complete = FrameRanges.with(complete, List.of(frames));
         for (Track track : List.copyOf(tracks.values())) {
             boolean seen =
                     TrackMask.before(track.masks(), frames.first()) < TrackMask.before(track.masks(), frames.end());
-            if (isComplete && seen && !checked.containsKey(track.id())) {
+            if (seen && !checked.containsKey(track.id())) {
                 accept(track.id());
             }
         }
+    }
+
+    public void markIncomplete(List<FrameRange> frames) {
+        complete = FrameRanges.without(complete, frames);
     }
 
     public List<FrameRange> complete() {

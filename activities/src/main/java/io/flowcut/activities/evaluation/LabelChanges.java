@@ -86,12 +86,9 @@ public record LabelChanges(List<Matched> before, List<Matched> after) {
         }
 
         void add(List<Seen<Track>> own, List<Seen<Track>> others) {
-            Optional<Rle> covered = others.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(Rle.merge(
-                            others.stream().map(seen -> seen.mask().mask()).toList(), false));
+            Optional<Rle> covered = others.stream().map(Seen::pixels).reduce(Rle::or);
             for (Seen<Track> seen : own) {
-                Rle mask = seen.mask().mask();
+                Rle mask = seen.pixels();
                 if (mask.area() > 0) {
                     masks[seen.index()]++;
                     unmatched[seen.index()] +=

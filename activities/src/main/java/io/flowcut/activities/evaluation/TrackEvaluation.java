@@ -3,6 +3,7 @@ package io.flowcut.activities.evaluation;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.LabelMap;
 import java.nio.file.Path;
@@ -89,7 +90,7 @@ public final class TrackEvaluation {
      * size is brought to that of the tracks.
      *
      * @param found the tracks, as {@code flowcut label} writes them
-     * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when a frame with truth has no picture of the
+     * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when a frame with truth has no image of the
      *     tracks, or a file cannot be read
      */
     public static Result of(Path truth, Path found) {
@@ -111,7 +112,7 @@ public final class TrackEvaluation {
             throw badInput(truth.toString(), "no file is named as a frame of " + found);
         }
         TrackEvaluation evaluation = new TrackEvaluation();
-        LabelMap first = foundMasks.read(foundFiles.values().iterator().next());
+        FrameSize size = foundMasks.size();
         trueFiles.forEach((frame, file) -> {
             Path tracks = foundFiles.get(frame);
             if (tracks == null) {
@@ -119,19 +120,13 @@ public final class TrackEvaluation {
                         found.resolve(frame + ".png").toString(),
                         "missing; every frame of the ground truth needs an image");
             }
-            LabelMap labels = foundMasks.read(tracks);
-            if (labels.width() != first.width() || labels.height() != first.height()) {
-                throw badInput(
-                        tracks.toString(),
-                        labels.width() + "x" + labels.height() + " among frames of " + first.width() + "x"
-                                + first.height());
-            }
+            LabelMap labels = foundMasks.read(tracks, size);
             LabelMap judged = ignoredMasks
                     .flatMap(masks ->
                             Optional.ofNullable(masks.files().get(frame)).map(masks::read))
                     .map(places -> without(places, trueMasks.read(file), file))
                     .orElseGet(() -> trueMasks.read(file));
-            evaluation.add(judged.resized(first.width(), first.height()), labels);
+            evaluation.add(judged.resized(size.width(), size.height()), labels);
         });
         return evaluation.result();
     }
@@ -185,7 +180,7 @@ public final class TrackEvaluation {
         return union == 0 ? 1 : (double) shared / union;
     }
 
-    /** The figures over the frames so far, at least one. */
+    /** The metrics over the frames so far, at least one. */
     public Result result() {
         int best = 0;
         for (int track : tracks.stream().toArray()) {

@@ -38,6 +38,11 @@ public record FrameSize(int width, int height) {
                         (int) Math.max(1, Math.round(width * scale)), (int) Math.max(1, Math.round(height * scale)));
     }
 
+    /** Whether it may be a resized copy of another size. Encoders round the sides of one by as many as 16 pixels. */
+    public boolean hasShapeOf(int otherWidth, int otherHeight) {
+        return Math.abs((double) height * otherWidth / width / otherHeight - 1) <= 0.04;
+    }
+
     /** This size, or one of the same shape with about so many pixels, if these are fewer. */
     public FrameSize withinPixels(double most) {
         double scale = Math.min(1, Math.sqrt(most / width / height));

@@ -22,6 +22,13 @@ public record RgbImage(int width, int height, byte[] pixels) {
         return new RgbImage(box.width(), box.height(), box.cut(pixels, width, 3));
     }
 
+    /** The image at another size; itself at its own. */
+    public RgbImage resized(int newWidth, int newHeight) {
+        return newWidth == width && newHeight == height
+                ? this
+                : new RgbImage(newWidth, newHeight, PlaneFilter.pixels(this, newWidth, newHeight));
+    }
+
     /** A copy to draw in. */
     public BufferedImage buffered() {
         BufferedImage copy = new BufferedImage(width, height, BufferedImage.TYPE_INT_RGB);

@@ -31,7 +31,6 @@ public final class MaskExport {
 
     private final ArtifactStore store;
     private final FrameNames names;
-    private final PalettePng png = new PalettePng();
 
     public MaskExport(ArtifactStore store, FrameNames names) {
         this.store = store;
@@ -73,7 +72,7 @@ public final class MaskExport {
                 // Most frames of an idle camera have the labels of the one before.
                 if (!Arrays.equals(map.labels(), before)) {
                     before = map.labels().clone();
-                    file = png.encode(map, earlier.apply(name).orElse(new byte[0]));
+                    file = PalettePng.encode(map, earlier.apply(name).orElse(new byte[0]));
                 }
                 output.write(name, file);
                 written.finished(i + 1);

@@ -63,7 +63,7 @@ public record BoxedMask(Box box, BinaryMask inside) {
     public Rle inFrame(int width, int height) {
         Box seen = box.within(new Box(0, 0, width, height));
         if (seen.area() == 0) {
-            return Rle.full(width, height).inverted();
+            return Rle.empty(width, height);
         }
         Box part = seen.moved(-box.left(), -box.top());
         return Rle.encode(inside.cut(part)).placed(seen.left(), seen.top(), width, height);

@@ -46,7 +46,7 @@ public record FrameObject(
 
     /** An object of which only the box is known, on a grid of this size. The box is not empty and lies inside the grid. */
     public static FrameObject ofBox(Box box, int width, int height, double score) {
-        Rle filled = Rle.full(box.width(), box.height()).placed(box.left(), box.top(), width, height);
+        Rle filled = Rle.ofBox(box, width, height);
         return new FrameObject(filled, true, score, ColourHistogram.NONE, null, null, null);
     }
 

@@ -2,6 +2,8 @@ package io.flowcut.activities.objects;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Which object each pixel of a frame belongs to.
@@ -21,21 +23,56 @@ public record LabelMap(int width, int height, byte[] labels) {
 
     /** The mask of each object that is there, by its label. */
     public SortedMap<Integer, Rle> objects() {
-        boolean[] present = new boolean[VOID + 1];
-        for (byte label : labels) {
-            present[label & 0xff] = true;
-        }
+        int[] areas = areas();
         SortedMap<Integer, Rle> objects = new TreeMap<>();
-        byte[] pixels = new byte[labels.length];
         for (int label = 1; label < VOID; label++) {
-            if (present[label]) {
-                for (int i = 0; i < pixels.length; i++) {
-                    pixels[i] = (byte) ((labels[i] & 0xff) == label ? 1 : 0);
-                }
-                objects.put(label, Rle.encode(new BinaryMask(width, height, pixels)));
+            if (areas[label] > 0) {
+                objects.put(label, mask(label));
             }
         }
         return objects;
+    }
+
+    /** The pixels of one label. */
+    public Rle mask(int label) {
+        byte[] pixels = new byte[labels.length];
+        for (int i = 0; i < pixels.length; i++) {
+            pixels[i] = (byte) ((labels[i] & 0xff) == label ? 1 : 0);
+        }
+        return Rle.encode(new BinaryMask(width, height, pixels));
+    }
+
+    /** The number of pixels of each label. */
+    public int[] areas() {
+        int[] areas = new int[VOID + 1];
+        for (byte label : labels) {
+            areas[label & 0xff]++;
+        }
+        return areas;
+    }
+
+    /** The highest label that is there, up to a limit. */
+    public int highest(int most) {
+        int[] areas = areas();
+        return IntStream.rangeClosed(0, most)
+                .filter(label -> areas[label] > 0)
+                .max()
+                .orElse(0);
+    }
+
+    /** The map in which each label is replaced by what a function makes of it. */
+    public LabelMap relabelled(IntUnaryOperator replacement) {
+        int[] table = IntStream.rangeClosed(0, VOID).map(replacement).toArray();
+        byte[] replaced = new byte[labels.length];
+        for (int i = 0; i < replaced.length; i++) {
+            replaced[i] = (byte) table[labels[i] & 0xff];
+        }
+        return new LabelMap(width, height, replaced);
+    }
+
+    /** All that has a label, as the object 1. */
+    public LabelMap asOneObject() {
+        return relabelled(Integer::signum);
     }
 
     /** The labels at another size, each pixel that of the nearest one here. */

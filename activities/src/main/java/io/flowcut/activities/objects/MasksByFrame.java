@@ -14,7 +14,12 @@ public final class MasksByFrame<T> {
     private final Map<Integer, List<Span<T>>> blocks = new HashMap<>();
 
     /** @param index of the track among all */
-    public record Seen<T>(int index, T track, TrackMask mask) {}
+    public record Seen<T>(int index, T track, TrackMask mask) {
+
+        public Rle pixels() {
+            return mask.mask();
+        }
+    }
 
     private record Span<T>(int index, T track, List<TrackMask> masks, int first, int last) {}
 

@@ -37,7 +37,7 @@ public final class Polygons {
         for (double[] polygon : polygons) {
             filled.add(new Polygons(width, height).fill(polygon));
         }
-        return Rle.merge(filled, false);
+        return Rle.union(filled);
     }
 
     private Rle fill(double[] polygon) {

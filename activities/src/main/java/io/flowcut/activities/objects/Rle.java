@@ -428,6 +428,16 @@ public final class Rle {
         return ofCounts(width, height, new int[] {0, width * height});
     }
 
+    /** No pixel of a frame. */
+    public static Rle empty(int width, int height) {
+        return ofCounts(width, height, new int[] {width * height});
+    }
+
+    /** The pixels of a box that is not empty and lies inside a frame. */
+    public static Rle ofBox(Box box, int width, int height) {
+        return full(box.width(), box.height()).placed(box.left(), box.top(), width, height);
+    }
+
     /** The pixels that it lacks. */
     public Rle inverted() {
         return full(width, height).without(this);
@@ -509,26 +519,24 @@ public final class Rle {
         }
     }
 
-    /**
-     * The union of masks of the same size, or what all of them share.
-     *
-     * @param masks at least one
-     */
-    public static Rle merge(List<Rle> masks, boolean intersect) {
-        if (masks.isEmpty()) {
-            throw new IllegalArgumentException("nothing to merge");
-        }
-        Rle merged = masks.get(0);
-        for (int k = 1; k < masks.size(); k++) {
-            merged = merge(merged, masks.get(k), intersect);
-        }
-        return merged;
+    /** The union of one or more masks of the same size. */
+    public static Rle union(List<Rle> masks) {
+        return masks.stream().reduce(Rle::or).orElseThrow(() -> new IllegalArgumentException("nothing to merge"));
     }
 
-    private static Rle merge(Rle first, Rle second, boolean intersect) {
-        requireSameSize(first, second);
-        IntBinaryOperator rule = intersect ? (a, b) -> a & b : (a, b) -> a | b;
-        return new Rle(first.width, first.height, combine(first.counts(), second.counts(), rule));
+    /** The pixels of either mask. */
+    public Rle or(Rle other) {
+        return merged(other, (own, theirs) -> own | theirs);
+    }
+
+    /** The pixels of both masks. */
+    public Rle and(Rle other) {
+        return merged(other, (own, theirs) -> own & theirs);
+    }
+
+    private Rle merged(Rle other, IntBinaryOperator rule) {
+        requireSameSize(this, other);
+        return new Rle(width, height, combine(counts(), other.counts(), rule));
     }
 
     /** @param rule makes a pixel of those of both masks; 1 is inside, and 0 outside */

@@ -8,7 +8,7 @@ import java.awt.image.BufferedImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Pictures with captions in a grid, as one PNG picture. Each is reduced when it is added. */
+/** Images with captions in a grid, as one PNG image. Each is reduced when it is added. */
 public final class ContactSheet {
     private static final int CAPTION = 22;
     private static final int LETTERS = 9;
@@ -32,14 +32,14 @@ public final class ContactSheet {
         this.cellHeight = cellHeight;
     }
 
-    /** Adds a picture of any size, which keeps its aspect; of a long caption the end is shown. */
-    public void add(BufferedImage picture, String caption) {
+    /** Adds an image of any size, which keeps its aspect; of a long caption the end is shown. */
+    public void add(BufferedImage image, String caption) {
         BufferedImage cell = new BufferedImage(cellWidth, cellHeight + CAPTION, BufferedImage.TYPE_INT_RGB);
         Graphics2D graphics = begin(cell);
-        double scale = Math.min((double) cellWidth / picture.getWidth(), (double) cellHeight / picture.getHeight());
-        int width = Math.max(1, (int) (scale * picture.getWidth()));
-        int height = Math.max(1, (int) (scale * picture.getHeight()));
-        graphics.drawImage(picture, (cellWidth - width) / 2, (cellHeight - height) / 2, width, height, null);
+        double scale = Math.min((double) cellWidth / image.getWidth(), (double) cellHeight / image.getHeight());
+        int width = Math.max(1, (int) (scale * image.getWidth()));
+        int height = Math.max(1, (int) (scale * image.getHeight()));
+        graphics.drawImage(image, (cellWidth - width) / 2, (cellHeight - height) / 2, width, height, null);
         String shown = caption.length() <= LONGEST_CAPTION
                 ? caption
                 : "..." + caption.substring(caption.length() - LONGEST_CAPTION);
@@ -65,11 +65,11 @@ public final class ContactSheet {
         return ImageEncoder.png(sheet);
     }
 
-    private static Graphics2D begin(BufferedImage picture) {
-        Graphics2D graphics = picture.createGraphics();
+    private static Graphics2D begin(BufferedImage image) {
+        Graphics2D graphics = image.createGraphics();
         graphics.setRenderingHint(RenderingHints.KEY_INTERPOLATION, RenderingHints.VALUE_INTERPOLATION_BILINEAR);
         graphics.setColor(BACKGROUND);
-        graphics.fillRect(0, 0, picture.getWidth(), picture.getHeight());
+        graphics.fillRect(0, 0, image.getWidth(), image.getHeight());
         return graphics;
     }
 }

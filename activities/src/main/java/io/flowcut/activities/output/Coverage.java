@@ -5,7 +5,6 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.FootageConfig;
-import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
@@ -30,11 +29,6 @@ public record Coverage(LabelledFrames frames, @Nullable Rle ignored) {
                 (settings.region() + settings.ignore()).isEmpty()
                         ? null
                         : View.of(video, store).leftOut().orElse(null));
-    }
-
-    /** Whether some ranges, such as the complete frames of a video, have a frame. */
-    public static boolean has(List<FrameRange> ranges, int frame) {
-        return ranges.stream().anyMatch(range -> range.first() <= frame && frame < range.end());
     }
 
     /** Whether a track comes into it: one of its masks lies within the range, and mostly on pixels that were looked at. */

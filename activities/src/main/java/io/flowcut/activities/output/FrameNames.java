@@ -28,7 +28,7 @@ public interface FrameNames {
 
     /**
      * The names that the video's frames say themselves, composed in Unicode whatever the disk has. Where two frames say the
-     * same (one picture in two formats), all of the video's are called by their index with five digits.
+     * same (one image in two formats), all of the video's are called by their index with five digits.
      *
      * @param opener opens a video; what it opens is closed here
      */

@@ -116,11 +116,7 @@ public record LabelRun(
             boolean cropped = ignored == null && !footage.bars() && region.area() < (long) width * height;
             return new Coverage(
                     footage.labelled(),
-                    cropped
-                            ? Rle.full(region.width(), region.height())
-                                    .placed(region.left(), region.top(), width, height)
-                                    .inverted()
-                            : ignored);
+                    cropped ? Rle.ofBox(region, width, height).inverted() : ignored);
         }
 
         /** The mean number of frames that share their masks in slow motion; else 1. */
@@ -140,7 +136,7 @@ public record LabelRun(
      */
     public static Optional<LabelRun> in(Path folder) {
         return Files.isRegularFile(folder.resolve(OutputNames.SUMMARY))
-                ? Optional.of(read(new LabelFiles(new DiskFiles(false)), folder.toString()))
+                ? Optional.of(read(new LabelFiles(DiskFiles.FAST), folder.toString()))
                 : Optional.empty();
     }
 

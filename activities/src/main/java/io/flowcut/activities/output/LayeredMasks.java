@@ -21,7 +21,7 @@ public final class LayeredMasks {
     public static final int MAX_LABEL = LabelMap.VOID - 1;
 
     private static final Comparator<Seen<Layer>> BACK_TO_FRONT = Comparator.comparingLong(
-                    (Seen<Layer> seen) -> seen.mask().mask().area())
+                    (Seen<Layer> seen) -> seen.pixels().area())
             .thenComparing(seen -> seen.track().label())
             .reversed();
 
@@ -57,7 +57,7 @@ public final class LayeredMasks {
         for (int i : frontToBack) {
             Rle mask = masks.get(i);
             visible.set(i, covered == null ? mask : mask.without(covered));
-            covered = covered == null ? mask : Rle.merge(List.of(covered, mask), false);
+            covered = covered == null ? mask : covered.or(mask);
         }
         return visible;
     }
@@ -75,8 +75,8 @@ public final class LayeredMasks {
         }
         frames.at(frame).stream()
                 .sorted(BACK_TO_FRONT)
-                .forEachOrdered(seen ->
-                        seen.mask().mask().paint(labels, (byte) seen.track().label()));
+                .forEachOrdered(
+                        seen -> seen.pixels().paint(labels, (byte) seen.track().label()));
         return new LabelMap(width, height, labels);
     }
 }

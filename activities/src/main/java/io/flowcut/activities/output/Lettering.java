@@ -16,7 +16,7 @@ import org.bytedeco.opencv.opencv_core.Scalar;
 import org.bytedeco.opencv.opencv_core.Size;
 
 /**
- * Text in pictures, by OpenCV, which brings its letters along: Java's need fonts and libraries that servers and small
+ * Text in images, by OpenCV, which brings its letters along: Java's need fonts and libraries that servers and small
  * container images lack. Letters beyond ASCII become question marks.
  *
  * @param height of capital letters, pixels

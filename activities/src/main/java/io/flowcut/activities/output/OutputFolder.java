@@ -32,7 +32,7 @@ public final class OutputFolder {
 
     /** @param uri a path, a {@code file:} URI or {@code s3://bucket/prefix} */
     public OutputFolder(FileSystem files, String uri) {
-        this(files, Location.of(uri), false);
+        this(files, Location.of(uri), /* exports= */ false);
     }
 
     private OutputFolder(FileSystem files, Location root, boolean exports) {
@@ -43,12 +43,12 @@ public final class OutputFolder {
 
     /** A folder of this machine. */
     public static OutputFolder of(Path folder) {
-        return new OutputFolder(new DiskFiles(false), Location.of(folder), false);
+        return new OutputFolder(DiskFiles.FAST, Location.of(folder), /* exports= */ false);
     }
 
     /** A folder of this machine for exports. It may be one that is labelled; they are not labelled with it. */
     public static OutputFolder ofExports(Path folder) {
-        return new OutputFolder(new DiskFiles(false), Location.of(folder), true);
+        return new OutputFolder(DiskFiles.FAST, Location.of(folder), /* exports= */ true);
     }
 
     /** The folder of an exported file. */

@@ -2,6 +2,7 @@ package io.flowcut.activities.output;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -20,16 +21,14 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
-import java.util.zip.DeflaterOutputStream;
+import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 import javax.imageio.ImageIO;
-import javax.imageio.ImageReader;
-import javax.imageio.stream.ImageInputStream;
 import javax.imageio.stream.MemoryCacheImageInputStream;
 
 /**
- * Label maps as PNG pictures whose palette index is the label, in the colours that PASCAL VOC and DAVIS use: the bits
- * of the index, three at a time from the lowest, are the bits of red, green and blue from the highest. Thread-safe.
+ * Label maps as PNG images whose palette index is the label, in the colours that PASCAL VOC and DAVIS use: the bits
+ * of the index, three at a time from the lowest, are the bits of red, green and blue from the highest.
  */
 public final class PalettePng {
     private static final long SIGNATURE = 0x89504e470d0a1a0aL;
@@ -46,10 +45,12 @@ public final class PalettePng {
 
     private static final byte GREY = 0;
     private static final byte PALETTE = 3;
-    /** A picture of more pixels is taken for a malicious one; 8K has 33 million. */
+    /** An image of more pixels is taken for a malicious one; 8K has 33 million. */
     private static final long MAX_PIXELS = 1L << 27;
     /** Deflate packs at most 1032 bytes into one (RFC 1951: a bit each for length and distance of 258 bytes). */
     private static final long MAX_PACKING = 1032;
+
+    private PalettePng() {}
 
     /** The palette: red, green, blue of index 0, then of index 1, to 255. */
     public static byte[] palette() {
@@ -67,15 +68,15 @@ public final class PalettePng {
     }
 
     /**
-     * A picture with eight bits a pixel; equal labels give equal bytes. The JDK's writer tries filters on each row, which takes
+     * An image with eight bits a pixel; equal labels give equal bytes. The JDK's writer tries filters on each row, which takes
      * twice as long and makes nothing of labels smaller.
      */
-    public byte[] encode(LabelMap map) {
+    public static byte[] encode(LabelMap map) {
         return encode(map, new byte[0]);
     }
 
     /** The same, with the compressed rows of an earlier file where they are these. To see that takes a tenth of the time of compressing them. */
-    public byte[] encode(LabelMap map, byte[] earlier) {
+    public static byte[] encode(LabelMap map, byte[] earlier) {
         int width = map.width();
         byte[] rows = new byte[(width + 1) * map.height()];
         for (int y = 0; y < map.height(); y++) {
@@ -89,7 +90,12 @@ public final class PalettePng {
             out.writeLong(SIGNATURE);
             write(out, IHDR, header.array());
             write(out, PLTE, palette());
-            write(out, IDAT, reused(earlier, out.size(), rows).orElseGet(() -> deflated(rows)));
+            write(
+                    out,
+                    IDAT,
+                    reused(earlier, out.size(), rows)
+                            .orElseGet(
+                                    () -> Deflated.encode(Deflater.DEFAULT_COMPRESSION, packed -> packed.write(rows))));
             write(out, IEND, new byte[0]);
         } catch (IOException e) {
             throw new IllegalStateException("memory cannot be written", e);
@@ -132,22 +138,12 @@ public final class PalettePng {
         }
     }
 
-    private static byte[] deflated(byte[] content) {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream(1 << 14);
-        try (DeflaterOutputStream out = new DeflaterOutputStream(packed)) {
-            out.write(content);
-        } catch (IOException e) {
-            throw new IllegalStateException("memory cannot be written", e);
-        }
-        return packed.toByteArray();
-    }
-
     /**
      * Reads a file as {@link #decode} does.
      *
-     * @throws FlowCutException of type BadInput when it is missing, cannot be read, or is no such picture
+     * @throws FlowCutException of type BadInput when it is missing, cannot be read, or is no such image
      */
-    public LabelMap read(Path file) {
+    public static LabelMap read(Path file) {
         return decode(bytes(file), file.toString());
     }
 
@@ -162,72 +158,66 @@ public final class PalettePng {
     }
 
     /**
-     * Reads a picture with a palette or with grey levels, whose sample values are the labels. A grey picture that holds
+     * Reads an image with a palette or with grey levels, whose sample values are the labels. A grey image that holds
      * nothing but 0 and 255 is a mask of one object, label 1: so DAVIS 2016 and many tools write them. So is one with soft
-     * edges, see {@link SoftMask}.
+     * edges, see {@link FeatheredMask}.
      *
      * @param source name of the file, for messages
-     * @throws FlowCutException of type BadInput when it is no such picture
+     * @throws FlowCutException of type BadInput when it is no such image
      */
-    public LabelMap decode(byte[] png, String source) {
+    public static LabelMap decode(byte[] png, String source) {
         Samples samples = samples(png, source);
         if (samples.isSoft()) {
-            return SoftMask.harden(samples.levels().orElseThrow());
+            return FeatheredMask.harden(samples.levels().orElseThrow());
         }
-        if (samples.levels()
-                .filter(shown -> Arrays.equals(shown.labels(), samples.labels().labels()))
-                .isPresent()) {
-            readMask(samples.labels().labels());
-        }
-        return samples.labels();
+        LabelMap labels = samples.labels();
+        boolean grey = samples.levels()
+                .filter(shown -> Arrays.equals(shown.labels(), labels.labels()))
+                .isPresent();
+        return grey && labels.highest(LabelMap.VOID - 1) == 0 ? labels.asOneObject() : labels;
     }
 
-    /** Whether a picture shows grey levels, so that it may be a mask with soft edges. */
-    public boolean isGrey(Path file) {
+    /** Whether an image shows grey levels, so that it may be a mask with soft edges. */
+    public static boolean isGrey(Path file) {
         return samples(bytes(file), file.toString()).levels().isPresent();
     }
 
-    /** Whether a picture is a mask with soft edges. */
-    public boolean isSoft(Path file) {
+    /** Whether an image is a mask with soft edges. */
+    public static boolean isSoft(Path file) {
         return samples(bytes(file), file.toString()).isSoft();
     }
 
-    /** Like {@link #read}, for a picture among masks with soft edges: what is left of an object may be an edge alone. */
-    public LabelMap readSoft(Path file) {
+    /** Like {@link #read}, for an image among masks with soft edges: what is left of an object may be an edge alone. */
+    public static LabelMap readSoft(Path file) {
         Samples samples = samples(bytes(file), file.toString());
-        return samples.levels().map(SoftMask::harden).orElse(samples.labels());
+        return samples.levels().map(FeatheredMask::harden).orElse(samples.labels());
     }
 
     /**
-     * What a picture holds.
+     * What an image holds.
      *
      * @param levels what it shows, where that is grey; tools that make files smaller give greys a palette, in any order
      */
     private record Samples(LabelMap labels, Optional<LabelMap> levels) {
         boolean isSoft() {
-            return levels.filter(SoftMask::isSoft).isPresent();
+            return levels.filter(FeatheredMask::isSoft).isPresent();
         }
     }
 
     private static Samples samples(byte[] png, String source) {
         check(png, source);
-        try (ImageInputStream stream = new MemoryCacheImageInputStream(new ByteArrayInputStream(png))) {
-            ImageReader reader = ImageIO.getImageReadersByFormatName("png").next();
-            try {
-                reader.setInput(stream, true, true);
-                BufferedImage picture = reader.read(0);
-                Raster raster = picture.getRaster();
-                LabelMap labels = new LabelMap(raster.getWidth(), raster.getHeight(), samples(raster));
-                return new Samples(
-                        labels,
-                        picture.getColorModel() instanceof IndexColorModel colours && png[COLOUR] == PALETTE
-                                ? levels(labels, colours)
-                                : Optional.of(labels));
-            } finally {
-                reader.dispose();
-            }
+        try {
+            BufferedImage image = ImageIO.read(new MemoryCacheImageInputStream(new ByteArrayInputStream(png)));
+            Raster raster = image.getRaster();
+            LabelMap labels = new LabelMap(raster.getWidth(), raster.getHeight(), samples(raster));
+            return new Samples(
+                    labels,
+                    image.getColorModel() instanceof IndexColorModel colours && png[COLOUR] == PALETTE
+                            ? levels(labels, colours)
+                            : Optional.of(labels));
+
         } catch (IOException | RuntimeException e) {
-            // The reader of the JDK answers some damaged pictures with unchecked exceptions.
+            // The reader of the JDK answers some damaged images with unchecked exceptions.
             throw new FlowCutException(ErrorType.BAD_INPUT, source + ": not a readable PNG: " + e.getMessage(), e);
         }
     }
@@ -241,11 +231,7 @@ public final class PalettePng {
             }
             levels[i] = (byte) colours.getRed(i);
         }
-        byte[] shown = new byte[labels.labels().length];
-        for (int i = 0; i < shown.length; i++) {
-            shown[i] = levels[labels.labels()[i] & 0xff];
-        }
-        return Optional.of(new LabelMap(labels.width(), labels.height(), shown));
+        return Optional.of(labels.relabelled(index -> levels[index]));
     }
 
     /**
@@ -299,17 +285,5 @@ public final class PalettePng {
             }
         }
         return samples;
-    }
-
-    /** Makes 255 label 1, where there is nothing but it and 0. */
-    private static void readMask(byte[] labels) {
-        for (byte label : labels) {
-            if (label != 0 && label != -1) {
-                return;
-            }
-        }
-        for (int i = 0; i < labels.length; i++) {
-            labels[i] = (byte) (labels[i] & 1);
-        }
     }
 }

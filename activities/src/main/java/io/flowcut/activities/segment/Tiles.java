@@ -3,6 +3,7 @@ package io.flowcut.activities.segment;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Suppression;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,13 +60,7 @@ public final class Tiles {
             }
         }
         all.sort(Comparator.comparingDouble(found -> -found.object().score()));
-        List<Found> kept = new ArrayList<>();
-        for (Found one : all) {
-            if (kept.stream().noneMatch(other -> isSame(one, other))) {
-                kept.add(one);
-            }
-        }
-        return kept.stream().map(Found::object).toList();
+        return Suppression.greedy(all, Tiles::isSame).map(Found::object).toList();
     }
 
     private static boolean isSame(Found one, Found other) {

@@ -217,7 +217,7 @@ final class MaskInterpolation {
             Rle visible = taken == null ? claim.mask() : claim.mask().without(taken);
             if (visible.area() > LEAST_VISIBLE * claim.mask().area()) {
                 claim.owner().masks().add(new TrackMask(frame, visible, claim.score()));
-                taken = taken == null ? visible : Rle.merge(List.of(taken, visible), false);
+                taken = taken == null ? visible : taken.or(visible);
             }
         }
     }

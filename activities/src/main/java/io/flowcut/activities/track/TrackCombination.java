@@ -207,7 +207,8 @@ public final class TrackCombination {
             for (int part = 0; part < parts.size(); part++) {
                 byte[] outside = new byte[nearest.length];
                 Arrays.fill(outside, (byte) 1);
-                Rle.merge(List.of(parts.get(part), whole), true)
+                parts.get(part)
+                        .and(whole)
                         .forEachPixel(pixel -> outside[
                                 (pixel / whole.width() - box.top()) * box.width()
                                         + pixel % whole.width()

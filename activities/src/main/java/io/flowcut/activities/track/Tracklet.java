@@ -281,7 +281,7 @@ final class Tracklet {
             }
             return new Sighting(
                     frame,
-                    Rle.merge(List.of(mask, other.mask), false),
+                    mask.or(other.mask),
                     Math.max(score, other.score),
                     Math.max(stability, other.stability),
                     ColourHistogram.ofCounts(counts),

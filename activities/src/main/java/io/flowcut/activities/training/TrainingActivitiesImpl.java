@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.run.DatasetReader;
@@ -15,7 +16,6 @@ import io.flowcut.activities.training.run.ModelPublisher;
 import io.flowcut.activities.training.run.StoredFolder;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.workflows.ArtifactRef;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainingActivities;
 import io.flowcut.workflows.training.TrainingActivities.DataRequest;
@@ -27,9 +27,7 @@ import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import io.flowcut.workflows.training.TrainingActivities.ValidationRequest;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** The steps of a training as Temporal activities. Models are validated once: the store keeps the figures. */
@@ -84,8 +82,9 @@ public final class TrainingActivitiesImpl implements TrainingActivities {
                     .input(request.data().validationDigest())
                     .config(request.config().loop())
                     .hex();
-            Optional<ArtifactRef> known = store.find(key);
-            return known.isPresent() ? read(known.get()) : validate(request, key, alive(progress));
+            return store.find(key)
+                    .map(known -> StoredJson.readOrLost(store, known, Validation.class))
+                    .orElseGet(() -> validate(request, key, alive(progress)));
         });
     }
 
@@ -101,14 +100,6 @@ public final class TrainingActivitiesImpl implements TrainingActivities {
                 figures.samples());
         store.link(key, store.put(FIGURES, Json.bytes(timed)));
         return timed;
-    }
-
-    private Validation read(ArtifactRef ref) {
-        try {
-            return Json.COMPACT.readValue(store.read(ref), Validation.class);
-        } catch (IOException e) {
-            throw FlowCutException.lost(ref.uri(), "no figures: " + e.getMessage(), e);
-        }
     }
 
     @Override

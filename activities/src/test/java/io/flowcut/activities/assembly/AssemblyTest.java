@@ -60,7 +60,7 @@ class AssemblyTest {
             selections.add(select(one, config));
         }
         Path target = folder.resolve(out);
-        return new TrainingDataset(new FileArtifactStore(folder.resolve("store")), new DiskFiles(false))
+        return new TrainingDataset(new FileArtifactStore(folder.resolve("store")), DiskFiles.FAST)
                 .write(
                         new WriteRequest(
                                 "set", selections, config, target.toUri().toString()),
@@ -160,7 +160,7 @@ class AssemblyTest {
 
     @Test
     void anObjectThatAPairHasInPartsIsNotAddedAgain() throws IOException {
-        Rle whole = Rle.merge(List.of(square(0), square(8, 4)), false);
+        Rle whole = square(0).or(square(8, 4));
         String labels = labels("a")
                 .video("v", digest(1))
                 .track("v", 0.9, 0, whole, whole)
@@ -239,7 +239,7 @@ class AssemblyTest {
     /** Two masks with an IoU of exactly a half. */
     private static final class HalfOverlap {
         private final Rle half = square(0, 8);
-        private final Rle whole = Rle.merge(List.of(square(0, 8), square(8, 8)), false);
+        private final Rle whole = square(0, 8).or(square(8, 8));
     }
 
     @Test

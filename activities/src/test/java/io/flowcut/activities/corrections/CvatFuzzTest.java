@@ -72,7 +72,7 @@ class CvatFuzzTest {
                 good.substring(0, from) + PIECES.get(piece) + good.substring(Math.min(from + length, good.length()));
         Files.writeString(file, spoilt);
         try {
-            compare(new CvatImport(file, true, false));
+            compare(new CvatImport(file).with(CvatImport.Option.CLASSES, true));
         } catch (FlowCutException e) {
             assertThat(e.type()).isEqualTo(ErrorType.BAD_INPUT);
             assertThat(e.getMessage()).contains("fuzz").hasSizeLessThan(1000);
@@ -93,7 +93,7 @@ class CvatFuzzTest {
             xml.track(TRACK, frame -> frame >= from && frame < to + overlap);
             begin = to;
         }
-        assertThat(compare(new CvatImport(xml.write(file, false), false, false)).corrections())
+        assertThat(compare(new CvatImport(xml.write(file, false))).corrections())
                 .isEmpty();
     }
 }

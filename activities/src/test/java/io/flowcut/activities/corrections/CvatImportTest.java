@@ -64,7 +64,7 @@ class CvatImportTest {
     }
 
     private CvatImport read(CvatXml xml) throws IOException {
-        return new CvatImport(xml.write(folder.resolve("corrected.xml"), false), false, false);
+        return new CvatImport(xml.write(folder.resolve("corrected.xml"), false));
     }
 
     private CvatImport.Result compare(CvatXml xml) throws IOException {
@@ -327,7 +327,7 @@ class CvatImportTest {
     }
 
     private static Corrections edited(Consumer<TrackEdits> edit) {
-        TrackEdits edits = new TrackEdits(VIDEO.tracks(), Corrections.NONE);
+        TrackEdits edits = new TrackEdits(VIDEO.tracks(), Corrections.NONE, List.of());
         edit.accept(edits);
         return edits.corrections();
     }
@@ -355,7 +355,7 @@ class CvatImportTest {
 
             assertThat(result.corrections()).isEmpty();
             assertThat(result.kept()).isPositive();
-            assertThat(after(later, untouched.overwriting())
+            assertThat(after(later, untouched.with(CvatImport.Option.OVERWRITE, true))
                             .corrections()
                             .orElseThrow()
                             .apply(VIDEO.tracks()))
@@ -394,9 +394,10 @@ class CvatImportTest {
         Corrections named = edited(edits -> edits.name(1, "pilot"));
         Path file = task().track(UPPER, ALL).track(LOWER, ALL).write(folder.resolve("corrected.xml"), false);
 
-        assertThat(after(named, new CvatImport(file, true, false)).corrections())
+        assertThat(after(named, new CvatImport(file).with(CvatImport.Option.CLASSES, true))
+                        .corrections())
                 .isEmpty();
-        assertThat(after(named, new CvatImport(file, false, false).ofNamedTracks())
+        assertThat(after(named, new CvatImport(file).with(CvatImport.Option.NAMED_TRACKS, true))
                         .corrections())
                 .isEmpty();
     }
@@ -490,7 +491,7 @@ class CvatImportTest {
                     .track(UPPER, ALL, " task_id=\"4\"", 0)
                     .track(LOWER, ALL, " task_id=\"5\"", offset);
             Path file = xml.write(folder.resolve("project.xml"), true);
-            List<CvatTask> tasks = new CvatImport(file, false, false).tasks();
+            List<CvatTask> tasks = new CvatImport(file).tasks();
             assertThat(tasks)
                     .extracting(CvatTask::names)
                     .containsExactly(List.of("a.mp4", "first"), List.of("b.mp4", "second"));
@@ -525,7 +526,7 @@ class CvatImportTest {
                 folder.resolve("images.xml"),
                 "<annotations><meta><task><name>clip</name><size>1</size></task></meta>\n"
                         + "<image id=\"0\" name=\"frame_000000\" width=\"64\" height=\"48\"></image></annotations>");
-        assertThatThrownBy(() -> new CvatImport(images, false, false))
+        assertThatThrownBy(() -> new CvatImport(images))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("images.xml:2: \"CVAT for images\"")
                 .hasMessageContaining("CVAT for video 1.1");

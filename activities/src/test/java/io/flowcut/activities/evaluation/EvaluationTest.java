@@ -144,7 +144,7 @@ class EvaluationTest {
 
     private static void write(Path folder, String name, LabelMap labels) throws IOException {
         Files.createDirectories(folder);
-        Files.write(folder.resolve(name + ".png"), new PalettePng().encode(labels));
+        Files.write(folder.resolve(name + ".png"), PalettePng.encode(labels));
     }
 
     private static void writeGrey(Path folder, String name, int size, IntBinaryOperator level) throws IOException {

@@ -11,7 +11,7 @@ import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.corrections.CheckedTracks;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.BinaryMask;
@@ -87,7 +87,7 @@ class DatasetStepsTest {
             return all;
         };
         environment = TestActivityEnvironment.newInstance();
-        environment.registerActivitiesImplementations(new DatasetActivitiesImpl(store, names, new DiskFiles(false)));
+        environment.registerActivitiesImplementations(new DatasetActivitiesImpl(store, names, DiskFiles.FAST));
         activities = environment.newActivityStub(DatasetActivities.class);
     }
 
@@ -147,7 +147,7 @@ class DatasetStepsTest {
         assertThat(videos.get(7).get("first_frame").asInt()).isEqualTo(6000);
         assertThat(videos.get(7).get("file_names").get(0).asText()).isEqualTo("long/img 6000.jpg");
 
-        LabelledDataset read = new DatasetOpener(Optional.empty()).open(out);
+        LabelledDataset read = DatasetFinder.open(out);
         assertThat(read.videos())
                 .extracting(video -> video.name() + " " + video.frames())
                 .containsExactly("a 4", "long 12000", "b 4");
@@ -178,7 +178,7 @@ class DatasetStepsTest {
                 .process(
                         new AssembleRequest("test", outcomes, PipelineConfig.DEFAULT, uri),
                         OutputFolder.of(out),
-                        new CheckedTracks(new DiskFiles(false), uri, store, outcomes),
+                        new CheckedTracks(DiskFiles.FAST, uri, store, outcomes),
                         entries -> {});
 
         assertThat(huge.warnings()).anyMatch(warning -> warning.startsWith("long: 1 tracks are in several parts"));
@@ -187,7 +187,7 @@ class DatasetStepsTest {
         assertThat(annotations).hasSizeGreaterThan(tracks.size());
         assertThat(annotations).filteredOn(one -> !one.has("continued")).hasSameSizeAs(tracks);
         assertThat(annotations).filteredOn(one -> !one.has("continues")).hasSameSizeAs(tracks);
-        LabelledDataset read = new DatasetOpener(Optional.empty()).open(out);
+        LabelledDataset read = DatasetFinder.open(out);
         assertThat(read.tracks(read.videos().get(0)))
                 .extracting(LabelledDataset.LabelledTrack::masks)
                 .isEqualTo(tracks.stream().map(Track::masks).toList());
@@ -247,9 +247,8 @@ class DatasetStepsTest {
         VideoResult video = ok(0, "a").result().orElseThrow();
         activities.exportMasks(
                 new ExportRequest(video, PipelineConfig.DEFAULT, out.toUri().toString()));
-        PalettePng png = new PalettePng();
         Path masks = out.resolve("masks/a");
-        LabelMap frame = png.decode(Files.readAllBytes(masks.resolve("img 1.png")), "test");
+        LabelMap frame = PalettePng.decode(Files.readAllBytes(masks.resolve("img 1.png")), "test");
         assertThat(frame.labels()[2 * WIDTH + 2]).isEqualTo((byte) 1);
         assertThat(frame.labels()[2 * WIDTH + 3]).isEqualTo((byte) 2);
         assertThat(frame.labels()[0]).isZero();
@@ -260,7 +259,7 @@ class DatasetStepsTest {
         activities.exportMasks(
                 new ExportRequest(video, PipelineConfig.DEFAULT, out.toUri().toString()));
         assertThat(Files.getLastModifiedTime(unchanged).toMillis()).isEqualTo(5000);
-        assertThat(png.decode(Files.readAllBytes(masks.resolve("img 3.png")), "test")
+        assertThat(PalettePng.decode(Files.readAllBytes(masks.resolve("img 3.png")), "test")
                         .labels())
                 .contains((byte) 1);
     }

@@ -10,7 +10,7 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.export.ExportFormat;
 import io.flowcut.activities.formats.export.Exports;
@@ -95,12 +95,11 @@ final class LongVideoProcess {
                 .process(
                         new AssembleRequest("long", outcomes, config, uri),
                         OutputFolder.of(out),
-                        new CheckedTracks(new DiskFiles(false), uri, store, outcomes),
+                        new CheckedTracks(DiskFiles.FAST, uri, store, outcomes),
                         UNHEARD);
 
-        DatasetOpener opener = new DatasetOpener(Optional.empty());
-        Exports.write(ExportFormat.ytvis, opener.open(out), out.resolve("export.json"));
-        LabelledDataset exported = opener.open(out.resolve("export.json"));
+        Exports.write(ExportFormat.ytvis, DatasetFinder.open(out), out.resolve("export.json"));
+        LabelledDataset exported = DatasetFinder.open(out.resolve("export.json"));
         System.out.println(exported.tracks(exported.videos().get(0)).stream()
                 .map(track -> track.masks().size())
                 .toList());

@@ -73,10 +73,15 @@ class RleTest {
                     assertThat(dt.get(d).iou(gt.get(g))).isEqualTo(plain);
                 }
             }
-            assertMerged(Rle.merge(select(all, group.get("merge")), false), group.get("union"));
-            assertMerged(Rle.merge(select(all, group.get("merge")), true), group.get("intersection"));
-            assertMerged(Rle.merge(select(all, group.get("mergePair")), false), group.get("unionPair"));
-            assertMerged(Rle.merge(select(all, group.get("mergePair")), true), group.get("intersectionPair"));
+            assertMerged(Rle.union(select(all, group.get("merge"))), group.get("union"));
+            assertMerged(
+                    select(all, group.get("merge")).stream().reduce(Rle::and).orElseThrow(), group.get("intersection"));
+            assertMerged(Rle.union(select(all, group.get("mergePair"))), group.get("unionPair"));
+            assertMerged(
+                    select(all, group.get("mergePair")).stream()
+                            .reduce(Rle::and)
+                            .orElseThrow(),
+                    group.get("intersectionPair"));
         }
     }
 
@@ -102,8 +107,8 @@ class RleTest {
                 union.pixels()[i] = (byte) (a.pixels()[i] | b.pixels()[i]);
                 shared.pixels()[i] = (byte) (a.pixels()[i] & b.pixels()[i]);
             }
-            assertThat(Rle.merge(List.of(rleA, rleB), false)).isEqualTo(Rle.encode(union));
-            assertThat(Rle.merge(List.of(rleA, rleB), true)).isEqualTo(Rle.encode(shared));
+            assertThat(rleA.or(rleB)).isEqualTo(Rle.encode(union));
+            assertThat(rleA.and(rleB)).isEqualTo(Rle.encode(shared));
             assertThat(Rle.intersection(rleA, rleB)).isEqualTo(shared.area());
             double iou = union.area() == 0 ? 0 : (double) shared.area() / union.area();
             assertThat(rleA.iou(rleB)).isEqualTo(iou, within(1e-12));

@@ -21,19 +21,17 @@ import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
 
 class PalettePngTest {
-    private final PalettePng png = new PalettePng();
 
     @Test
     void anEarlierFileNeverChangesWhatIsWritten() {
-        PalettePng files = new PalettePng();
         LabelMap map = new LabelMap(3, 2, new byte[] {0, 1, 1, 0, 2, 2});
-        byte[] fresh = files.encode(map);
+        byte[] fresh = PalettePng.encode(map);
         byte[] damaged = fresh.clone();
         damaged[damaged.length - 24] ^= 1;
-        byte[] other = files.encode(new LabelMap(3, 2, new byte[] {0, 1, 1, 0, 2, 0}));
+        byte[] other = PalettePng.encode(new LabelMap(3, 2, new byte[] {0, 1, 1, 0, 2, 0}));
 
         for (byte[] earlier : List.of(fresh, damaged, other, Arrays.copyOf(fresh, 830), new byte[3])) {
-            assertThat(files.encode(map, earlier)).isEqualTo(fresh);
+            assertThat(PalettePng.encode(map, earlier)).isEqualTo(fresh);
         }
     }
 
@@ -52,7 +50,7 @@ class PalettePngTest {
         Random random = new Random(2);
         for (int[] size : new int[][] {{1, 1}, {7, 5}, {64, 64}, {333, 251}, {854, 480}}) {
             LabelMap map = random(random, size[0], size[1]);
-            BufferedImage image = ImageIO.read(new ByteArrayInputStream(png.encode(map)));
+            BufferedImage image = ImageIO.read(new ByteArrayInputStream(PalettePng.encode(map)));
             assertThat(image.getColorModel()).isInstanceOf(IndexColorModel.class);
             IndexColorModel colours = (IndexColorModel) image.getColorModel();
             assertThat(colours.getMapSize()).isEqualTo(256);
@@ -68,14 +66,15 @@ class PalettePngTest {
                     assertThat(samples[i]).as("pixel " + i).isEqualTo(map.labels()[i] & 0xff);
                 }
             }
-            assertThat(png.decode(png.encode(map), "test").labels()).isEqualTo(map.labels());
+            assertThat(PalettePng.decode(PalettePng.encode(map), "test").labels())
+                    .isEqualTo(map.labels());
         }
     }
 
     @Test
     void readsDavisTruthWithItsPalette() throws IOException {
         Path file = Golden.folder("davis").resolve("gt/judo/00000.png");
-        LabelMap map = png.decode(Files.readAllBytes(file), file.toString());
+        LabelMap map = PalettePng.decode(Files.readAllBytes(file), file.toString());
         assertThat(map.width()).isEqualTo(854);
         BufferedImage image = ImageIO.read(file.toFile());
         byte[] palette = PalettePng.palette();
@@ -92,7 +91,7 @@ class PalettePngTest {
 
     @Test
     void refusesDamagedPicturesInOneLine() {
-        byte[] whole = png.encode(random(new Random(4), 20, 20));
+        byte[] whole = PalettePng.encode(random(new Random(4), 20, 20));
         Random random = new Random(9);
         int refused = 0;
         for (int round = 0; round < 500; round++) {
@@ -101,7 +100,7 @@ class PalettePngTest {
                 damaged[random.nextInt(Math.min(60, damaged.length))] = (byte) random.nextInt(256);
             }
             try {
-                png.decode(damaged, "a.png");
+                PalettePng.decode(damaged, "a.png");
             } catch (FlowCutException e) {
                 assertThat(e.type()).isEqualTo(ErrorType.BAD_INPUT);
                 assertThat(e.getMessage()).startsWith("a.png: ");
@@ -115,7 +114,7 @@ class PalettePngTest {
     void refusesColourPictures() throws IOException {
         ByteArrayOutputStream colour = new ByteArrayOutputStream();
         ImageIO.write(new BufferedImage(4, 4, BufferedImage.TYPE_INT_RGB), "png", colour);
-        assertThatThrownBy(() -> png.decode(colour.toByteArray(), "rgb.png"))
+        assertThatThrownBy(() -> PalettePng.decode(colour.toByteArray(), "rgb.png"))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("palette");
     }
@@ -136,11 +135,12 @@ class PalettePngTest {
 
     @Test
     void aGreyPictureOfBlackAndWhiteIsAMaskOfOneObject() throws IOException {
-        assertThat(png.decode(grey(0, 255, 255, 0), "mask.png").labels()).containsExactly(0, 1, 1, 0);
-        assertThat(png.decode(grey(0, 3, 255, 0), "labels.png").labels()).containsExactly(0, 3, -1, 0);
+        assertThat(PalettePng.decode(grey(0, 255, 255, 0), "mask.png").labels()).containsExactly(0, 1, 1, 0);
+        assertThat(PalettePng.decode(grey(0, 3, 255, 0), "labels.png").labels()).containsExactly(0, 3, -1, 0);
         // In a palette picture 255 is void, also where nothing else is.
         LabelMap onlyVoid = new LabelMap(2, 1, new byte[] {0, -1});
-        assertThat(png.decode(png.encode(onlyVoid), "void.png").labels()).containsExactly(0, -1);
+        assertThat(PalettePng.decode(PalettePng.encode(onlyVoid), "void.png").labels())
+                .containsExactly(0, -1);
     }
 
     /** Tools that make PNG files smaller give greys a palette, in any order. */
@@ -152,7 +152,7 @@ class PalettePngTest {
         soft.getRaster().setSamples(0, 0, 4, 2, 0, new int[] {1, 2, 3, 0, 1, 1, 2, 3});
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         ImageIO.write(soft, "png", bytes);
-        assertThat(png.decode(bytes.toByteArray(), "soft.png").labels()).containsExactly(0, 0, 1, 1, 0, 0, 0, 1);
+        assertThat(PalettePng.decode(bytes.toByteArray(), "soft.png").labels()).containsExactly(0, 0, 1, 1, 0, 0, 0, 1);
     }
 
     @Test

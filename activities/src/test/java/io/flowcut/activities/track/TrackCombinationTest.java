@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class TrackCombinationTest {
     private static final Rle RIDER = Scene.box(20, 10, 10, 14);
     private static final Rle BIKE = Scene.box(14, 26, 22, 10);
-    private static final Rle BOTH = Rle.merge(List.of(Scene.box(20, 10, 10, 16), BIKE), false);
+    private static final Rle BOTH = Scene.box(20, 10, 10, 16).or(BIKE);
     private static final Rle BALL = Scene.box(60, 10, 6, 6);
 
     private static Track track(int id, double score, String name, int frames, Rle mask) {
@@ -42,7 +42,7 @@ class TrackCombinationTest {
         assertThat(tracks).extracting(Track::className).containsExactly("person", "bicycle", "object");
         List<Rle> masks =
                 tracks.stream().map(track -> track.masks().get(2).mask()).toList();
-        assertThat(Rle.merge(masks.subList(0, 2), false)).isEqualTo(BOTH);
+        assertThat(Rle.union(masks.subList(0, 2))).isEqualTo(BOTH);
         assertThat(masks.get(0)).isEqualTo(Scene.box(20, 10, 10, 15));
         assertThat(masks.get(2)).isEqualTo(BALL);
     }

@@ -5,8 +5,8 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.TrackAp;
 import io.flowcut.activities.evaluation.TrackEvaluation;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
-import io.flowcut.activities.formats.benchmark.GroundTruthClips.TrueClip;
+import io.flowcut.activities.formats.benchmark.Clip;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -35,9 +34,9 @@ final class ClipScores {
      *
      * @param found folder with a folder of palette PNGs for each clip
      */
-    ClipScores(List<TrueClip> truth, Path found) {
+    ClipScores(List<Clip> truth, Path found) {
         clips = truth.size();
-        for (TrueClip clip : truth) {
+        for (Clip clip : truth) {
             if (Files.isDirectory(found.resolve(clip.name()))) {
                 results.put(clip.name(), TrackEvaluation.of(clip.masks(), clip.ignored(), found.resolve(clip.name())));
             }
@@ -50,7 +49,7 @@ final class ClipScores {
         // Another tool's annotations.json may have any format.
         boolean own = Files.isRegularFile(masks.resolveSibling(OutputNames.SUMMARY));
         ap = own && masks.endsWith(OutputNames.MASKS) && Files.isRegularFile(labels)
-                ? OptionalDouble.of(TrackAp.of(results, new DatasetOpener(Optional.empty()).open(labels)))
+                ? OptionalDouble.of(TrackAp.of(results, DatasetFinder.open(labels)))
                 : OptionalDouble.empty();
     }
 

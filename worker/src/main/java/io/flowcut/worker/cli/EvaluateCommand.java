@@ -2,8 +2,8 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.evaluation.TrackEvaluation;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
-import io.flowcut.activities.formats.benchmark.GroundTruthClips;
 import io.flowcut.worker.experiments.Evaluation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ final class EvaluateCommand extends BaseCommand {
         @Override
         public Integer call() {
             if (FrameFiles.of(truth).isEmpty() && Files.isDirectory(truth)) {
-                ClipScores scores = new ClipScores(GroundTruthClips.in(truth), predicted);
+                ClipScores scores = new ClipScores(DatasetFinder.clips(truth), predicted);
                 scores.print(terminal().out());
                 if (json.wanted) {
                     terminal().json(scores.json());

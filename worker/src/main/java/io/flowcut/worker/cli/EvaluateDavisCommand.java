@@ -2,7 +2,8 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.evaluation.davis.DavisEvaluator;
 import io.flowcut.activities.evaluation.davis.DavisResult;
-import io.flowcut.activities.formats.benchmark.DavisFolders;
+import io.flowcut.activities.formats.benchmark.Clip;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.worker.experiments.Evaluation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -100,26 +101,24 @@ final class EvaluateDavisCommand extends BaseCommand {
             throw misused("--max-proposals: " + maxProposals + " is not allowed; allowed: 1 to 254");
         }
         if (year == 2016) {
-            SingleObjectScores scores = new SingleObjectScores(DavisFolders.open2016(truth, split.name()), found);
+            SingleObjectScores scores = new SingleObjectScores(DatasetFinder.davis2016(truth, split.name()), found);
             scores.print(terminal().out());
             sheet.ifPresent(scores::draw);
             figures.write(scores.json(), terminal());
             track(new Evaluation("davis2016", truth, found, scores.metrics()));
             return ExitCode.DONE;
         }
-        DavisFolders folders = DavisFolders.open(
+        List<Clip> sequences = DatasetFinder.davis(
                 truth,
-                semiSupervised ? DavisFolders.SEMI_SUPERVISED : DavisFolders.UNSUPERVISED,
+                semiSupervised ? DatasetFinder.SEMI_SUPERVISED : DatasetFinder.UNSUPERVISED,
                 split.name().orElse("val"));
-        List<DavisEvaluator.Truth> sequences = folders.sequences().stream()
-                .map(name -> new DavisEvaluator.Truth(name, folders.masks().resolve(name)))
-                .toList();
+
         DavisEvaluator.Task task =
                 semiSupervised ? DavisEvaluator.Task.SEMI_SUPERVISED : DavisEvaluator.Task.UNSUPERVISED;
         DavisResult result = new DavisEvaluator(task, maxProposals).evaluate(sequences, found);
         print(result);
         figures.write(json(result), terminal());
-        track(new Evaluation(semiSupervised ? "davisSemiSupervised" : "davis", truth, found, result.figures()));
+        track(new Evaluation(semiSupervised ? "davisSemiSupervised" : "davis", truth, found, result.metrics()));
         return ExitCode.DONE;
     }
 
@@ -130,14 +129,14 @@ final class EvaluateDavisCommand extends BaseCommand {
             width = Math.max(width, sequence.name().length());
         }
         out.printf(Locale.ROOT, "%-" + width + "s %7s", "sequence", "objects");
-        result.figures().keySet().forEach(name -> out.printf(Locale.ROOT, " %8s", name));
+        result.metrics().keySet().forEach(name -> out.printf(Locale.ROOT, " %8s", name));
         out.println();
         int objects = 0;
         for (DavisResult.Sequence sequence : result.sequences()) {
-            row(out, width, sequence.name(), sequence.objects().size(), sequence.figures());
+            row(out, width, sequence.name(), sequence.objects().size(), sequence.metrics());
             objects += sequence.objects().size();
         }
-        row(out, width, "all objects", objects, result.figures());
+        row(out, width, "all objects", objects, result.metrics());
     }
 
     private static void row(PrintWriter out, int width, String name, int objects, Map<String, Double> figures) {
@@ -150,7 +149,7 @@ final class EvaluateDavisCommand extends BaseCommand {
     private static Map<String, Object> json(DavisResult result) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("task", result.task() == DavisEvaluator.Task.UNSUPERVISED ? "unsupervised" : "semi-supervised");
-        Map<String, Object> global = finite(result.figures());
+        Map<String, Object> global = finite(result.metrics());
         json.putAll(global);
         json.put("global", global);
         Map<String, Object> sequences = new LinkedHashMap<>();
@@ -169,7 +168,7 @@ final class EvaluateDavisCommand extends BaseCommand {
         json.put("width", sequence.width());
         json.put("gtObjects", sequence.objects().size());
         json.put("proposals", sequence.proposals());
-        json.put("sequence", finite(sequence.figures()));
+        json.put("sequence", finite(sequence.metrics()));
         List<Map<String, Object>> objects = new ArrayList<>();
         for (DavisResult.Subject object : sequence.objects()) {
             Map<String, Object> entry = new LinkedHashMap<>();

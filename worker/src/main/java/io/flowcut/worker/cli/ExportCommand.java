@@ -2,8 +2,7 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.formats.benchmark.CompletePart;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.export.DatasetImages;
@@ -110,12 +109,17 @@ final class ExportCommand extends BaseCommand {
         }
         int waiting = PendingCorrections.finish(
                 () -> new ConfigOptions().load(environment()), folder().toString(), this::note);
-        LabelledDataset opened = new DatasetOpener(split.name()).open(path);
-        boolean ours = DatasetOpener.isLabels(path);
+        LabelledDataset opened = DatasetFinder.open(path, split.name());
+        boolean ours = DatasetFinder.isLabels(path);
         Optional<LabelRun> run = ours ? LabelRun.in(folder()) : Optional.empty();
-        Map<String, LabelRun.SourceVideo> sources = run.map(LabelRun::byId).orElse(Map.of());
-        LabelledDataset part = new DatasetPart(opened, video, classes, sources);
-        LabelledDataset dataset = complete ? new CompletePart(part, sources) : part;
+        DatasetPart dataset = new DatasetPart(opened, run.map(LabelRun::byId).orElse(Map.of()));
+        video.ifPresent(dataset::keepVideo);
+        if (!classes) {
+            dataset.dropClasses();
+        }
+        if (complete) {
+            dataset.keepCompleteFrames();
+        }
         if (complete && dataset.videos().isEmpty()) {
             throw FlowCutException.badInput(
                     path.toString(),

@@ -56,9 +56,11 @@ final class ImportCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        CvatImport read = new CvatImport(file, classes, approve);
-        ImportRun.Report report =
-                new ImportRun(config.load(environment()), out).run(overwrite ? read.overwriting() : read, video);
+        CvatImport read = new CvatImport(file)
+                .with(CvatImport.Option.CLASSES, classes)
+                .with(CvatImport.Option.APPROVE, approve)
+                .with(CvatImport.Option.OVERWRITE, overwrite);
+        ImportRun.Report report = new ImportRun(config.load(environment()), out).run(read, video);
         report.left().forEach(this::note);
         for (ImportRun.Imported imported : report.videos()) {
             CvatImport.Result changes = imported.changes();

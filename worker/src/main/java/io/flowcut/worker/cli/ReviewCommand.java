@@ -4,7 +4,7 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.corrections.CvatImport;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -158,9 +158,9 @@ final class ReviewCommand extends BaseCommand {
         Path path = Location.of(labels).path().orElseThrow(() -> misused("labels in S3 are reviewed with --serve"));
         PendingCorrections.finish(() -> config.load(environment()), labels, this::note);
 
-        LabelledDataset opened = new DatasetOpener(Optional.empty()).open(path);
-        LabelRun run = LabelRun.read(new LabelFiles(new DiskFiles(false)), path.toString());
-        LabelledDataset dataset = new DatasetPart(opened, Optional.empty(), true, run.byId());
+        LabelledDataset opened = DatasetFinder.open(path);
+        LabelRun run = LabelRun.read(new LabelFiles(DiskFiles.FAST), path.toString());
+        LabelledDataset dataset = new DatasetPart(opened, run.byId());
         Map<String, List<Integer>> shots =
                 run.videos().stream().collect(Collectors.toMap(SourceVideo::videoId, SourceVideo::shots));
         List<Doubt> doubts = DoubtfulTracks.worst(dataset, shots, worst);

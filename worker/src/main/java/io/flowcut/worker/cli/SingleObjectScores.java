@@ -7,7 +7,7 @@ import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator;
 import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator.Choice;
 import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator.Sequence;
 import io.flowcut.activities.evaluation.davis.WorstFrames;
-import io.flowcut.activities.formats.benchmark.DavisFolders;
+import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.output.OutputFolder;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -21,18 +21,18 @@ import java.util.Map;
 final class SingleObjectScores {
     private static final String ALL_SEQUENCES = "all sequences";
 
-    private final DavisFolders truth;
+    private final List<Clip> truth;
     private final Path found;
     private final List<Sequence> sequences;
 
     /** Scores those sequences of the truth that have a folder among the found ones. */
-    SingleObjectScores(DavisFolders truth, Path found) {
+    SingleObjectScores(List<Clip> truth, Path found) {
         this.truth = truth;
         this.found = found;
         SingleObjectEvaluator evaluator = new SingleObjectEvaluator();
-        sequences = truth.sequences().stream()
-                .filter(name -> Files.isDirectory(found.resolve(name)))
-                .map(name -> evaluator.evaluate(name, truth.masks().resolve(name), found.resolve(name)))
+        sequences = truth.stream()
+                .filter(clip -> Files.isDirectory(found.resolve(clip.name())))
+                .map(clip -> evaluator.evaluate(clip, found.resolve(clip.name())))
                 .toList();
         if (sequences.isEmpty()) {
             throw badInput(found.toString(), "no folder is named like a sequence of the ground truth");
@@ -75,13 +75,11 @@ final class SingleObjectScores {
             means(choice).values().forEach(value -> out.printf(Locale.ROOT, " %8.4f", value));
             out.println();
         }
-        out.printf(
-                "%d of %d sequences scored%n",
-                sequences.size(), truth.sequences().size());
+        out.printf("%d of %d sequences scored%n", sequences.size(), truth.size());
     }
 
     private Map<String, Double> means(Choice choice) {
-        return DavisResult.figures(
+        return DavisResult.metrics(
                 sequences.stream().map(sequence -> sequence.score(choice)).toList());
     }
 
@@ -98,7 +96,7 @@ final class SingleObjectScores {
     Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("sequencesScored", sequences.size());
-        json.put("sequencesOfTruth", truth.sequences().size());
+        json.put("sequencesOfTruth", truth.size());
         for (Choice choice : Choice.values()) {
             json.put(key(choice), means(choice));
         }
@@ -106,7 +104,7 @@ final class SingleObjectScores {
         for (Sequence sequence : sequences) {
             Map<String, Object> scores = new LinkedHashMap<>();
             for (Choice choice : Choice.values()) {
-                scores.put(key(choice), DavisResult.figures(List.of(sequence.score(choice))));
+                scores.put(key(choice), DavisResult.metrics(List.of(sequence.score(choice))));
             }
             scores.put("bestTrack", sequence.best().found());
             each.put(sequence.name(), scores);
@@ -122,7 +120,6 @@ final class SingleObjectScores {
     /** Writes the picture of the worst frames. */
     void draw(Path sheet) {
         Path file = sheet.toAbsolutePath().normalize();
-        OutputFolder.around(file)
-                .write(file.getFileName().toString(), new WorstFrames().process(sequences, truth, found));
+        OutputFolder.around(file).write(file.getFileName().toString(), new WorstFrames().process(sequences, found));
     }
 }

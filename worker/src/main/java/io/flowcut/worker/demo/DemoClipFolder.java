@@ -38,7 +38,7 @@ public final class DemoClipFolder {
                         frame.image().buffered(), "png", frames().resolve(name).toFile());
                 LabelMap truth =
                         new LabelMap(clip.options().width(), clip.options().height(), frame.labels());
-                Files.write(masks().resolve(name), new PalettePng().encode(truth));
+                Files.write(masks().resolve(name), PalettePng.encode(truth));
             }
         } catch (IOException e) {
             throw FlowCutException.storage(folder.toString(), "the clip cannot be written: " + e.getMessage(), e);

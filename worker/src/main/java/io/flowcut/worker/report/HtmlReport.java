@@ -41,19 +41,19 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Writes one page that holds everything it shows: pictures as data URIs, masks as run lengths, style and script inline.
- * It is written frame by frame, so memory does not grow with the run; the number of pictures is bounded, evenly spread
+ * Writes one page that holds everything it shows: images as data URIs, masks as run lengths, style and script inline.
+ * It is written frame by frame, so memory does not grow with the run; the number of images is bounded, evenly spread
  * over the videos and their frames.
  */
 public final class HtmlReport {
-    /** Pictures that one page holds at most; about 30 KiB each. */
-    static final int MAX_PICTURES = 1200;
+    /** Images that one page holds at most; about 30 KiB each. */
+    static final int MAX_IMAGES = 1200;
 
-    static final int MAX_PICTURES_A_VIDEO = 240;
-    /** Videos with pictures at most. */
+    static final int MAX_IMAGES_A_VIDEO = 240;
+    /** Videos with images at most. */
     static final int MAX_VIDEOS = 300;
 
-    /** Frames of the picture sheet, as far as there are no more videos. */
+    /** Frames of the image sheet, as far as there are no more videos. */
     private static final int SHEET = 12;
 
     /** Videos in the table at most. */
@@ -61,7 +61,7 @@ public final class HtmlReport {
 
     private static final int HISTOGRAM_BINS = 20;
 
-    /** Longer side of a picture on the page, in pixels. */
+    /** Longer side of an image on the page, in pixels. */
     public static final int SIDE = 640;
 
     private final Function<VideoInfo, FrameSource> opener;
@@ -133,7 +133,7 @@ public final class HtmlReport {
             throws IOException {
         int labelled = summary.counts().videos();
         int shown = Math.min(MAX_VIDEOS, labelled);
-        int pictures = shown == 0 ? 0 : Math.min(MAX_PICTURES_A_VIDEO, Math.max(4, MAX_PICTURES / shown));
+        int imagesOfVideo = shown == 0 ? 0 : Math.min(MAX_IMAGES_A_VIDEO, Math.max(4, MAX_IMAGES / shown));
         int[] histogram = new int[HISTOGRAM_BINS];
         EarlierImages earlier = new EarlierImages(folder.resolve(OutputNames.REPORT), summary);
         out.writeStartObject();
@@ -155,7 +155,7 @@ public final class HtmlReport {
                 VideoTracks tracks = VideoTracks.read(store, video, spill);
                 tracks.tracks().forEach(track -> track.masks().forEach(mask -> count(histogram, mask.score())));
                 if (number < shown) {
-                    List<Integer> images = VideoSection.spread(video.info().labelled(), pictures);
+                    List<Integer> images = VideoSection.spread(video.info().labelled(), imagesOfVideo);
                     List<Track> listed = VideoSection.listed(tracks.tracks(), images);
                     unlisted |= listed.size() < tracks.tracks().size();
                     try (FrameSource frames = opener.apply(video.info())) {
@@ -188,11 +188,11 @@ public final class HtmlReport {
         MasksByFrame<Track> masks = new MasksByFrame<>(tracks.tracks(), Track::masks);
         for (int i = 0; i < count; i++) {
             int frame = labelled.frame((int) ((2L * i + 1) * labelled.count() / (2 * count)));
-            RgbImage picture = frames.read(frame);
-            MaskOverlay labels = new MaskOverlay(picture.buffered());
+            RgbImage image = frames.read(frame);
+            MaskOverlay labels = new MaskOverlay(image.buffered());
             Map<Box, String> names = new LinkedHashMap<>();
             for (MasksByFrame.Seen<Track> seen : masks.at(frame)) {
-                Rle mask = seen.mask().mask().resized(picture.width(), picture.height());
+                Rle mask = seen.pixels().resized(image.width(), image.height());
                 labels.add(seen.track().id(), mask);
                 if (seen.track().named() != null && mask.area() > 0) {
                     names.put(mask.box(), seen.track().className());
@@ -200,7 +200,7 @@ public final class HtmlReport {
             }
             BufferedImage painted = labels.paint();
             // Large enough to be read when the sheet has reduced the frame.
-            Lettering letters = new Lettering(Math.max(9, Math.max(picture.height() / 16, picture.width() / 28)));
+            Lettering letters = new Lettering(Math.max(9, Math.max(image.height() / 16, image.width() / 28)));
             letters.labelApart(painted, names);
             sheet.add(painted, tracks.videoId() + ", frame " + (frame + 1));
         }

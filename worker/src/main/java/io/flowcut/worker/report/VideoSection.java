@@ -3,6 +3,7 @@ package io.flowcut.worker.report;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.corrections.Corrections;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.MasksByFrame;
@@ -31,7 +32,7 @@ import java.util.stream.IntStream;
 
 /** One video as JSON for the player: all at once in the report, and frame by frame in a review. Thread-safe. */
 public final class VideoSection {
-    /** Pictures that are packed while the next one is read: nothing else is at work when the page is written. */
+    /** Images that are packed while the next one is read: nothing else is at work when the page is written. */
     private static final int AHEAD = 3;
 
     /** Tracks that a report lists, the first ones, besides those in its images. */
@@ -64,9 +65,9 @@ public final class VideoSection {
                 .forEach(track -> classes.put(track.id(), givenClass(track)));
         corrections.tracks().forEach(checked -> classes.put(checked.track().id(), checked.category()));
         overlays = new MasksByFrame<>(tracks, Track::masks);
-        double scale = Math.min(1, (double) side / Math.max(info.width(), info.height()));
-        this.width = Math.max(1, (int) Math.round(info.width() * scale));
-        this.height = Math.max(1, (int) Math.round(info.height() * scale));
+        FrameSize size = new FrameSize(info.width(), info.height()).within(side);
+        width = size.width();
+        height = size.height();
     }
 
     /** A class with a score is a model's. */
@@ -99,24 +100,24 @@ public final class VideoSection {
      *
      * @param known images that are there already, by frame
      */
-    void write(JsonGenerator out, FrameSource frames, List<Integer> pictures, Map<Integer, String> known)
+    void write(JsonGenerator out, FrameSource frames, List<Integer> images, Map<Integer, String> known)
             throws IOException {
         out.writeStartObject();
-        writeFacts(out, (info.frames() + MOST_STEPS - 1) / MOST_STEPS, Set.copyOf(pictures));
-        int shown = pictures.size();
+        writeFacts(out, (info.frames() + MOST_STEPS - 1) / MOST_STEPS, Set.copyOf(images));
+        int shown = images.size();
         out.writeArrayFieldStart("frames");
         Deque<CompletableFuture<String>> ahead = new ArrayDeque<>();
         for (int i = 0; i < shown; i++) {
             while (ahead.size() < AHEAD && i + ahead.size() < shown) {
-                int next = pictures.get(i + ahead.size());
+                int next = images.get(i + ahead.size());
                 if (known.containsKey(next)) {
                     ahead.addLast(CompletableFuture.completedFuture(known.get(next)));
                 } else {
                     RgbImage image = frames.read(next);
-                    ahead.addLast(CompletableFuture.supplyAsync(() -> picture(image)));
+                    ahead.addLast(CompletableFuture.supplyAsync(() -> dataUri(image)));
                 }
             }
-            int frame = pictures.get(i);
+            int frame = images.get(i);
             writeFrame(out, frame, frames.name(frame), ahead.removeFirst().join());
         }
         out.writeEndArray();
@@ -174,14 +175,14 @@ public final class VideoSection {
 
     /** Writes an object with the image and the masks of one frame. */
     public void writeFrame(JsonGenerator out, FrameSource frames, int frame) throws IOException {
-        writeFrame(out, frame, frames.name(frame), picture(frames.read(frame)));
+        writeFrame(out, frame, frames.name(frame), dataUri(frames.read(frame)));
     }
 
-    private void writeFrame(JsonGenerator out, int frame, String name, String picture) throws IOException {
+    private void writeFrame(JsonGenerator out, int frame, String name, String image) throws IOException {
         out.writeStartObject();
         out.writeNumberField("index", frame);
         out.writeStringField("name", name);
-        out.writeStringField("image", picture);
+        out.writeStringField("image", image);
         Optional<Rle> lookedAt = lookedAt(frame);
         if (lookedAt.isPresent()) {
             out.writeObjectField("lookedAt", runs(lookedAt.get()));
@@ -190,7 +191,7 @@ public final class VideoSection {
         for (MasksByFrame.Seen<Track> overlay : overlays.at(frame)) {
             out.writeStartArray();
             out.writeNumber(overlay.index());
-            out.writeObject(runs(overlay.mask().mask()));
+            out.writeObject(runs(overlay.pixels()));
             out.writeEndArray();
         }
         out.writeEndArray();
@@ -236,7 +237,7 @@ public final class VideoSection {
                 .toArray();
     }
 
-    private String picture(RgbImage frame) {
+    private String dataUri(RgbImage frame) {
         return "data:image/jpeg;base64," + Base64.getEncoder().encodeToString(ImageEncoder.jpeg(frame, width, height));
     }
 

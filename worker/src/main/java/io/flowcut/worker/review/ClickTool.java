@@ -21,7 +21,7 @@ final class ClickTool implements AutoCloseable {
     /** A first click that is further from a mask than this share of its size is on another object. */
     private static final double NEAR = 0.25;
 
-    private final SamSessions sams;
+    private final SamSessions sessions;
     private final Cache<String, Answer> answers =
             Caffeine.newBuilder().expireAfterAccess(Duration.ofHours(12)).build();
 
@@ -40,12 +40,12 @@ final class ClickTool implements AutoCloseable {
 
     /**
      * @param mask at the size of the video
-     * @param rough whether a closer look would give a finer mask
+     * @param rough whether a crop of its own would give a finer mask
      */
     record Answer(String id, VideoInfo video, int frame, Rle mask, Optional<SoftMask> soft, boolean rough) {}
 
-    ClickTool(SamSessions sams) {
-        this.sams = sams;
+    ClickTool(SamSessions sessions) {
+        this.sessions = sessions;
     }
 
     /** The mask that a prompt means, if any. An empty prompt encodes the frame, so that the first click is answered at once. */
@@ -99,7 +99,7 @@ final class ClickTool implements AutoCloseable {
 
     private SamSessions.OnVideo open(VideoInfo video) {
         if (open == null || !open.video().equals(video)) {
-            SamSessions.OnVideo next = sams.open(video);
+            SamSessions.OnVideo next = sessions.open(video);
             close();
             open = next;
         }

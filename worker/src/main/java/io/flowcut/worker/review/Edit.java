@@ -112,7 +112,11 @@ record Edit(Action action, List<Target> targets) {
             if (from >= to) {
                 throw FlowCutException.badInput("the marked range", "it has no labelled frame");
             }
-            edits.mark(new FrameRange(from, to), complete);
+            if (complete) {
+                edits.markComplete(new FrameRange(from, to));
+            } else {
+                edits.markIncomplete(List.of(new FrameRange(from, to)));
+            }
         }
     }
 }

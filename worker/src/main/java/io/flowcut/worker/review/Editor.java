@@ -4,8 +4,6 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.corrections.TrackEdits;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -183,7 +181,7 @@ final class Editor {
 
         Part part() {
             return new Part(change.video(), expected, video -> {
-                OpenLabels.Checked state = checked(change.before());
+                OpenLabels.Checked state = Json.own(change.before(), OpenLabels.Checked.class);
                 for (Map.Entry<Long, Change> one : late.entrySet()) {
                     Optional<Consumer<TrackEdits>> edit = one.getValue().late();
                     // The states between these edits are not stored, so they have no revision until an undo reaches
@@ -254,13 +252,5 @@ final class Editor {
 
     private static long bytes(List<Change> step) {
         return step.stream().mapToLong(change -> change.before().length).sum();
-    }
-
-    private static OpenLabels.Checked checked(byte[] json) {
-        try {
-            return Json.COMPACT.readValue(json, OpenLabels.Checked.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

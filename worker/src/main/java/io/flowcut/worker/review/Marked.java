@@ -2,6 +2,7 @@ package io.flowcut.worker.review;
 
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.corrections.TrackEdits;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -98,10 +99,7 @@ record Marked(
 
     /** The parts of some ranges that it is propagated through. */
     List<FrameRange> within(List<FrameRange> ranges) {
-        return ranges.stream()
-                .filter(range -> range.first() < end && first < range.end())
-                .map(range -> new FrameRange(Math.max(range.first(), first), Math.min(range.end(), end)))
-                .toList();
+        return FrameRanges.within(ranges, first, end);
     }
 
     /**

@@ -3,7 +3,7 @@ package io.flowcut.worker.review;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.corrections.TrackEdits;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.sam.ClickTracker;
 import io.flowcut.activities.segment.sam.Propagation;
@@ -56,10 +56,10 @@ final class Propagations implements AutoCloseable {
     private final OpenLabels labels;
     private final Editor editor;
     private final Publisher publisher;
-    private final SamSessions sams;
-    private final Quiet clicks;
-    private final Quiet requests;
-    private final BackgroundTask chore;
+    private final SamSessions sessions;
+    private final IdleTimer clicks;
+    private final IdleTimer requests;
+    private final BackgroundTask task;
 
     /** By their ids, which sort by time. */
     private final NavigableMap<String, QueuedObject> jobs = new ConcurrentSkipListMap<>();
@@ -79,28 +79,32 @@ final class Propagations implements AutoCloseable {
             OpenLabels labels,
             Editor editor,
             Publisher publisher,
-            SamSessions sams,
-            Quiet clicks,
-            Quiet requests) {
+            SamSessions sessions,
+            IdleTimer clicks,
+            IdleTimer requests) {
         this.files = files;
         this.output = output;
         this.labels = labels;
         this.editor = editor;
         this.publisher = publisher;
-        this.sams = sams;
+        this.sessions = sessions;
         this.clicks = clicks;
         this.requests = requests;
         WaitingObjects.read(files, output, Stored.class)
                 .forEach((id, stored) -> jobs.put(id, new QueuedObject(id, editor.reserve(), stored)));
-        chore = new BackgroundTask("propagation", "the masks of a marked object cannot be saved yet", this::work);
-        chore.start();
+        task = new BackgroundTask("propagation", "the masks of a marked object cannot be saved yet", this::work);
+        task.start();
     }
 
     /** Puts an object at the end of the queue. */
     QueuedObject add(Marked marked, ClickTool.Answer answer) {
         synchronized (labels) {
-            return add(
-                    new Stored(marked, Map.of(marked.frame(), answer.mask()), false, answer.soft(), complete(marked)));
+            return add(new Stored(
+                    marked,
+                    Map.of(marked.frame(), answer.mask()),
+                    /* backwards= */ false,
+                    answer.soft(),
+                    complete(marked)));
         }
     }
 
@@ -163,7 +167,7 @@ final class Propagations implements AutoCloseable {
             } else if (job.isUnsaved()) {
                 FrameRange reached = new FrameRange(
                         job.masks.firstKey(), job.backwards ? job.marked.end() : job.masks.lastKey() + 1);
-                save(job, WaitingObjects.without(job.countedOn(complete(job.marked)), reached));
+                save(job, FrameRanges.without(job.countedOn(complete(job.marked)), List.of(reached)));
                 job.stopped = true;
             }
         }
@@ -173,17 +177,13 @@ final class Propagations implements AutoCloseable {
         if (job.isUnsaved()) {
             List<FrameRange> lacking = job.countedOn(complete(job.marked));
             if (!lacking.isEmpty()) {
-                editor.applyLate(job.step, job.marked.video(), edits -> unmark(edits, lacking));
+                editor.applyLate(job.step, job.marked.video(), edits -> edits.markIncomplete(lacking));
             }
             noteChange(job.marked);
         }
         files.delete(file(job));
         jobs.remove(job.id);
         job.stopped = true;
-    }
-
-    private static void unmark(TrackEdits edits, List<FrameRange> frames) {
-        frames.forEach(range -> edits.mark(range, false));
     }
 
     /** The frames of an object's video that are marked as complete. Another labelling may have dropped the video. */
@@ -219,7 +219,7 @@ final class Propagations implements AutoCloseable {
     }
 
     Optional<String> problem() {
-        return chore.problem();
+        return task.problem();
     }
 
     /** How many objects wait for the next start. */
@@ -256,7 +256,7 @@ final class Propagations implements AutoCloseable {
     private QueuedObject propagate(QueuedObject job) {
         change(job, State.RUNNING);
         Marked marked = job.marked;
-        try (SamSessions.OnVideo sam = sams.open(video(marked).info())) {
+        try (SamSessions.OnVideo sam = sessions.open(video(marked).info())) {
             View view = sam.view();
             Rle seed = Objects.requireNonNull(job.masks.get(marked.frame()));
             view.span(view.at(marked.frame())).forEach(frame -> put(job, frame, seed));
@@ -300,13 +300,13 @@ final class Propagations implements AutoCloseable {
         if (range.size() == 1 || job.stopped) {
             return;
         }
-        giveWay();
+        awaitPause();
         Propagation propagation =
                 sam.tracker().propagate(seen(job, sam, job.marked.frame()), seen(job, sam, from), range);
         // The first step is the frame that has its mask.
         propagation.next();
         for (long written = System.nanoTime(); propagation.remaining() > 0 && !job.stopped; ) {
-            giveWay();
+            awaitPause();
             Propagation.Step step = propagation.next();
             Rle mask = sam.inWhole(step.mask(), step.frame());
             sam.view().span(step.frame()).forEach(frame -> put(job, frame, mask));
@@ -324,8 +324,8 @@ final class Propagations implements AutoCloseable {
                 job.soft.filter(soft -> frame == job.marked.frame()));
     }
 
-    private void giveWay() {
-        chore.await(() -> clicks.hasLasted(AFTER_CLICK));
+    private void awaitPause() {
+        task.await(() -> clicks.isIdleFor(AFTER_CLICK));
     }
 
     private void checkpoint(QueuedObject job) {
@@ -376,7 +376,7 @@ final class Propagations implements AutoCloseable {
         editor.applyLate(job.step, job.marked.video(), edits -> {
             video(job.marked);
             job.saved = job.marked.apply(edits, masks);
-            unmark(edits, lacking);
+            edits.markIncomplete(lacking);
         });
         job.state = State.SAVED;
         jobs.descendingMap().values().stream()
@@ -389,6 +389,6 @@ final class Propagations implements AutoCloseable {
     /** Stores how far the present object has come. */
     @Override
     public void close() {
-        chore.close();
+        task.close();
     }
 }

@@ -32,7 +32,7 @@ final class Publisher implements AutoCloseable {
 
     private final CorrectedOutput output;
     private final OpenLabels labels;
-    private final BackgroundTask chore;
+    private final BackgroundTask task;
 
     // The monitor of the labels guards all that follows.
     private CorrectedOutput.@Nullable Writer writer;
@@ -54,18 +54,18 @@ final class Publisher implements AutoCloseable {
     private CorrectedOutput.Start seen;
     private volatile Duration pause = SHORTEST_PAUSE;
 
-    /** @param quiet since when nothing was edited */
-    Publisher(CorrectedOutput output, OpenLabels labels, Quiet quiet) {
+    /** @param idle since when nothing was edited */
+    Publisher(CorrectedOutput output, OpenLabels labels, IdleTimer idle) {
         this.output = output;
         this.labels = labels;
         seen = labels.start();
         all = output.isUnfinished();
-        chore = new BackgroundTask("publisher", "the edits are saved, but the labels cannot be written", () -> {
-            if (quiet.hasLasted(pause) && isPending()) {
-                publish(false);
+        task = new BackgroundTask("publisher", "the edits are saved, but the labels cannot be written", () -> {
+            if (idle.isIdleFor(pause) && isPending()) {
+                publish(/* report= */ false);
             }
         });
-        chore.start();
+        task.start();
     }
 
     /**
@@ -148,7 +148,7 @@ final class Publisher implements AutoCloseable {
     }
 
     Optional<String> problem() {
-        return chore.problem();
+        return task.problem();
     }
 
     private void publish(boolean report) {
@@ -234,11 +234,11 @@ final class Publisher implements AutoCloseable {
     /** Writes what is still pending, and the report. */
     @Override
     public void close() {
-        chore.close();
+        task.close();
         synchronized (labels) {
             try {
                 while (isPending() || unreported) {
-                    publish(true);
+                    publish(/* report= */ true);
                 }
             } catch (FolderInUse e) {
                 log.info("the run that is at work in the folder writes the labels and the report");

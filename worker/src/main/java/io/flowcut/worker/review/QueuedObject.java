@@ -2,6 +2,7 @@ package io.flowcut.worker.review;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.sam.SoftMask;
 import io.flowcut.worker.run.WaitingObjects;
@@ -107,11 +108,7 @@ final class QueuedObject {
 
     /** Of the complete frames of its video, those that became so while it waited. Whoever marked them counted on it. */
     List<FrameRange> countedOn(List<FrameRange> complete) {
-        List<FrameRange> frames = marked.within(complete);
-        for (FrameRange earlier : completeBefore) {
-            frames = WaitingObjects.without(frames, earlier);
-        }
-        return frames;
+        return FrameRanges.without(marked.within(complete), completeBefore);
     }
 
     Status status(LabelledFrames frames) {

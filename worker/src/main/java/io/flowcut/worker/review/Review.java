@@ -26,9 +26,9 @@ final class Review implements AutoCloseable {
     /** Examples that tracks are compared with at most. */
     private static final int EXAMPLES = 32;
 
-    private final Quiet requests = new Quiet();
-    private final Quiet edits = new Quiet();
-    private final Quiet clicking = new Quiet();
+    private final IdleTimer requests = new IdleTimer();
+    private final IdleTimer edits = new IdleTimer();
+    private final IdleTimer clicking = new IdleTimer();
     private final double minSimilarity;
     private final OpenLabels labels;
     private final ModelRuntime runtime;
@@ -92,8 +92,8 @@ final class Review implements AutoCloseable {
         publisher = new Publisher(output, labels, edits);
         similarity =
                 new Similarity(labels, storage.artifacts(), frames, new ShippedEncoder(runtime), requests, publisher);
-        SamSessions sams = new SamSessions(runtime, config.pipeline().outline(), storage.artifacts(), frames);
-        clicks = new ClickTool(sams);
+        SamSessions sessions = new SamSessions(runtime, config.pipeline().outline(), storage.artifacts(), frames);
+        clicks = new ClickTool(sessions);
         sampler = new Sampler(labels, publisher);
         propagations = new Propagations(
                 storage.files(),
@@ -101,7 +101,7 @@ final class Review implements AutoCloseable {
                 labels,
                 new Editor(labels, publisher),
                 publisher,
-                sams,
+                sessions,
                 clicking,
                 requests);
         reader = new BackgroundTask("tracks", "the tracks cannot be read", this::readAll);

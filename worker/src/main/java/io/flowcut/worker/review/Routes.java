@@ -60,7 +60,7 @@ final class Routes extends Handler.Abstract {
     /** @param lasting whether the address will never have other content */
     private record Reply(int status, String type, byte[] body, boolean lasting) {
         static Reply text(int status, String text) {
-            return new Reply(status, TEXT, text.getBytes(StandardCharsets.UTF_8), false);
+            return new Reply(status, TEXT, text.getBytes(StandardCharsets.UTF_8), /* lasting= */ false);
         }
     }
 
@@ -73,7 +73,8 @@ final class Routes extends Handler.Abstract {
                 route(
                         "GET api/thumbnail",
                         Review.Tile.class,
-                        tile -> new Reply(HttpStatus.OK_200, "image/jpeg", review.thumbnail(tile), true)),
+                        tile -> new Reply(
+                                HttpStatus.OK_200, "image/jpeg", review.thumbnail(tile), /* lasting= */ true)),
                 route("GET api/sample", Review.Nothing.class, review::sample),
                 route("POST api/similar", Review.Examples.class, review::similar),
                 route("POST api/edit", Review.Save.class, review::save),
@@ -133,7 +134,7 @@ final class Routes extends Handler.Abstract {
             try (InputStream in = Routes.class.getResourceAsStream("/io/flowcut/worker/" + path)) {
                 if (in != null) {
                     String type = TYPES.get(name.group(2)) + "; charset=utf-8";
-                    return new Reply(HttpStatus.OK_200, type, in.readAllBytes(), false);
+                    return new Reply(HttpStatus.OK_200, type, in.readAllBytes(), /* lasting= */ false);
                 }
             }
         }
@@ -151,7 +152,7 @@ final class Routes extends Handler.Abstract {
         } else {
             Json.COMPACT.writeValue(body, answer);
         }
-        return new Reply(HttpStatus.OK_200, JSON, body.toByteArray(), false);
+        return new Reply(HttpStatus.OK_200, JSON, body.toByteArray(), /* lasting= */ false);
     }
 
     /** Those of the query, or of a POST its body. */

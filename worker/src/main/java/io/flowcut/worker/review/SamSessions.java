@@ -14,7 +14,6 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.Comparator;
-import java.util.List;
 import java.util.function.IntFunction;
 
 /**
@@ -31,7 +30,7 @@ record SamSessions(ModelRuntime runtime, OutlineConfig outline, ArtifactStore st
         Rle inWhole(Rle mask, int frame) {
             Rle whole = mask.resized(video.width(), video.height());
             return view.lookedAt(view.start(frame))
-                    .map(labelled -> Rle.merge(List.of(whole, labelled), true))
+                    .map(labelled -> whole.and(labelled))
                     .orElse(whole);
         }
 

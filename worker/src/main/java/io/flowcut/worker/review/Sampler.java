@@ -168,7 +168,7 @@ final class Sampler {
     private int masks(Item frame) {
         return (int) new MasksByFrame<>(labels.video(frame.video()).tracks(), Track::masks)
                 .at(frame.number()).stream()
-                        .filter(seen -> seen.mask().mask().area() > 0)
+                        .filter(seen -> seen.pixels().area() > 0)
                         .count();
     }
 

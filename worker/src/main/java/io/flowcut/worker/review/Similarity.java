@@ -29,9 +29,9 @@ final class Similarity implements AutoCloseable {
     private final ArtifactStore store;
     private final Frames frames;
     private final Encoder encoder;
-    private final Quiet quiet;
+    private final IdleTimer idle;
     private final Publisher publisher;
-    private final BackgroundTask chore;
+    private final BackgroundTask task;
 
     /** By the look of their track. */
     private final Map<String, Embedding> embeddings = new ConcurrentHashMap<>();
@@ -47,17 +47,22 @@ final class Similarity implements AutoCloseable {
      */
     record Scores(Map<String, Float> looks, int missing) {}
 
-    /** @param quiet since when the page has asked for nothing that takes the CPU */
+    /** @param idle since when the page has asked for nothing that takes the CPU */
     Similarity(
-            OpenLabels labels, ArtifactStore store, Frames frames, Encoder encoder, Quiet quiet, Publisher publisher) {
+            OpenLabels labels,
+            ArtifactStore store,
+            Frames frames,
+            Encoder encoder,
+            IdleTimer idle,
+            Publisher publisher) {
         this.publisher = publisher;
         this.labels = labels;
         this.store = store;
         this.frames = frames;
         this.encoder = encoder;
-        this.quiet = quiet;
-        chore = new BackgroundTask("embeddings", "some tracks cannot be compared", this::embedChanges);
-        chore.start();
+        this.idle = idle;
+        task = new BackgroundTask("embeddings", "some tracks cannot be compared", this::embedChanges);
+        task.start();
     }
 
     Scores to(List<Example> examples) {
@@ -97,11 +102,11 @@ final class Similarity implements AutoCloseable {
                     .toList();
             try {
                 for (int first = 0; first < missing.size(); first += TrackEmbeddings.BATCH) {
-                    giveWay();
+                    awaitPause();
                     embed(
                             video,
                             missing.subList(first, Math.min(missing.size(), first + TrackEmbeddings.BATCH)),
-                            this::giveWay);
+                            this::awaitPause);
                 }
             } catch (FlowCutException e) {
                 // One missing video does not keep the others from being compared.
@@ -114,9 +119,9 @@ final class Similarity implements AutoCloseable {
         version = changes.version();
     }
 
-    private void giveWay() {
+    private void awaitPause() {
         // The person waits for the labels too, unless they cannot be written.
-        chore.await(() -> quiet.hasLasted(PAUSE)
+        task.await(() -> idle.isIdleFor(PAUSE)
                 && (!publisher.isPending() || publisher.problem().isPresent()));
     }
 
@@ -157,11 +162,11 @@ final class Similarity implements AutoCloseable {
     }
 
     Optional<String> problem() {
-        return chore.problem();
+        return task.problem();
     }
 
     @Override
     public void close() {
-        chore.close();
+        task.close();
     }
 }

@@ -1,8 +1,8 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.output.Coverage;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
@@ -140,7 +140,7 @@ final class Suspects {
         all.crossings();
         all.ends();
         return all.found.stream()
-                .filter(one -> !Coverage.has(complete, one.frame()))
+                .filter(one -> !FrameRanges.contain(complete, one.frame()))
                 .sorted(Comparator.comparingDouble(Suspect::weight).reversed().thenComparing(Suspect::frame))
                 .limit(MOST)
                 .toList();

@@ -71,7 +71,7 @@ record VideoCard(
             DoubtfulTracks.Doubt doubt = DoubtfulTracks.judge(
                     whole,
                     labelled,
-                    new LabelledTrack(track.id(), 1, track.score(), false, track.masks()),
+                    new LabelledTrack(track.id(), 1, track.score(), track.masks()),
                     video.result().shots());
             double area = track.masks().stream()
                     .mapToLong(mask -> mask.mask().area())

@@ -65,7 +65,7 @@ public final class ImportRun {
                     videos.values().stream().anyMatch(video -> video.naming().isPresent())
                             || output.settings(start).pipeline().classes().enabled()
                             || (given.classes().isEmpty() && checked.classes().size() > 1);
-            CvatImport file = named ? given.ofNamedTracks() : given;
+            CvatImport file = given.with(CvatImport.Option.NAMED_TRACKS, named);
             TaskVideos taskVideos = new TaskVideos(
                     file,
                     out,

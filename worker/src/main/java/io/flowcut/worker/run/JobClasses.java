@@ -7,7 +7,7 @@ import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.classes.CropFiles;
 import io.flowcut.activities.classes.ExampleFolder;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.export.DatasetImages;
 import io.flowcut.activities.formats.export.ExampleExport;
@@ -91,10 +91,10 @@ final class JobClasses {
         if (storage.files().stat(folder).filter(FileSystem.Entry::folder).isEmpty()) {
             throw FlowCutException.badInput(given, "no such folder of examples");
         }
-        Optional<Path> labels = folder.path().filter(DatasetOpener::isLabels);
+        Optional<Path> labels = folder.path().filter(DatasetFinder::isLabels);
         Set<String> order = new LinkedHashSet<>();
         if (labels.isPresent()) {
-            LabelledDataset dataset = new DatasetOpener(Optional.empty()).open(labels.get());
+            LabelledDataset dataset = DatasetFinder.open(labels.get());
             dataset.categories().forEach(category -> order.add(category.name()));
             new ExampleExport(
                             dataset,

@@ -34,7 +34,7 @@ public final class PendingCorrections {
         if (root.path()
                 .filter(folder -> !Files.isRegularFile(folder.resolve(OutputNames.IMPORT))
                         && (!Files.isDirectory(folder.resolve(OutputNames.REVIEW))
-                                || new WaitingObjects(new DiskFiles(false), root).count() == 0))
+                                || new WaitingObjects(DiskFiles.FAST, root).count() == 0))
                 .isPresent()) {
             return 0;
         }

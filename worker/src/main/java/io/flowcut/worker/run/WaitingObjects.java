@@ -6,9 +6,9 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.workflows.video.FrameRange;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,21 +83,7 @@ public final class WaitingObjects {
         List<FrameRange> rest = marked;
         for (Waiting object : objects) {
             if (object.digest().equals(digest)) {
-                rest = without(rest, new FrameRange(object.first(), object.end()));
-            }
-        }
-        return rest;
-    }
-
-    /** Ranges without the frames of another one. */
-    public static List<FrameRange> without(List<FrameRange> ranges, FrameRange taken) {
-        List<FrameRange> rest = new ArrayList<>();
-        for (FrameRange range : ranges) {
-            if (range.first() < taken.first()) {
-                rest.add(new FrameRange(range.first(), Math.min(range.end(), taken.first())));
-            }
-            if (range.end() > taken.end()) {
-                rest.add(new FrameRange(Math.max(range.first(), taken.end()), range.end()));
+                rest = FrameRanges.without(rest, List.of(new FrameRange(object.first(), object.end())));
             }
         }
         return rest;

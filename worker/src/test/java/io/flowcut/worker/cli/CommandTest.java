@@ -82,6 +82,6 @@ abstract class CommandTest {
         }
         Path file = folder.resolve(name);
         Files.createDirectories(file.getParent());
-        Files.write(file, new PalettePng().encode(new LabelMap(width, labels.length / width, bytes)));
+        Files.write(file, PalettePng.encode(new LabelMap(width, labels.length / width, bytes)));
     }
 }

@@ -23,7 +23,7 @@ class DatasetCommandTest extends CommandTest {
             }
             Path file = folder.resolve("masks/boat/0000" + frame + ".png");
             Files.createDirectories(file.getParent());
-            Files.write(file, new PalettePng().encode(new LabelMap(40, 30, labels)));
+            Files.write(file, PalettePng.encode(new LabelMap(40, 30, labels)));
         }
     }
 

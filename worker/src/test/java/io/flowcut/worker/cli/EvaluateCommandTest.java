@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.formats.benchmark.GroundTruthClips;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
@@ -104,11 +104,11 @@ class EvaluateCommandTest extends CommandTest {
           {"id": 1, "track_id": 1, "video_id": 1, "category_id": 1, "score": 0.5, "segmentations": [{"size": [1, 6], "counts": [0, 2, 4]}]},
           {"id": 2, "track_id": 2, "video_id": 1, "category_id": 1, "score": 0.9, "segmentations": [{"size": [1, 6], "counts": [4, 1, 1]}]}]}
         """);
-        assertThat(new ClipScores(GroundTruthClips.in(folder.resolve("gt")), folder.resolve("out/masks")).metrics())
+        assertThat(new ClipScores(DatasetFinder.clips(folder.resolve("gt")), folder.resolve("out/masks")).metrics())
                 .doesNotContainKey("trackAp");
         Files.writeString(folder.resolve("out/run.json"), "{}");
         Map<String, Double> metrics =
-                new ClipScores(GroundTruthClips.in(folder.resolve("gt")), folder.resolve("out/masks")).metrics();
+                new ClipScores(DatasetFinder.clips(folder.resolve("gt")), folder.resolve("out/masks")).metrics();
         assertThat(metrics)
                 .containsAllEntriesOf(Map.of(
                         "tracks",

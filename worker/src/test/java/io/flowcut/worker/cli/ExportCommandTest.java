@@ -61,7 +61,7 @@ class ExportCommandTest extends CommandTest {
         Arrays.fill(labels, 64, 256, (byte) 1);
         for (String frame : List.of("a/b_1", "a_b/1")) {
             labels[0]++;
-            byte[] png = new PalettePng().encode(new LabelMap(32, 32, labels));
+            byte[] png = PalettePng.encode(new LabelMap(32, 32, labels));
             OutputFolder.of(folder).write("labels/Annotations/" + frame + ".png", png);
             OutputFolder.of(folder).write("labels/JPEGImages/" + frame + ".png", png);
         }

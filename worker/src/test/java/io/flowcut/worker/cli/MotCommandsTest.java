@@ -298,7 +298,7 @@ class MotCommandsTest extends CommandTest {
         for (int frame = 0; frame < 2; frame++) {
             byte[] labels = new byte[WIDTH * HEIGHT];
             labels[1000 + frame] = 1;
-            byte[] png = new PalettePng().encode(new LabelMap(WIDTH, HEIGHT, labels));
+            byte[] png = PalettePng.encode(new LabelMap(WIDTH, HEIGHT, labels));
             OutputFolder.of(folder).write("gt/a/0000" + frame + ".png", png);
             Rle mask = Rle.full(1, 1).placed((1000 + frame) % WIDTH, 1000 / WIDTH, WIDTH, HEIGHT);
             rows.append(frame + " 1 2 " + HEIGHT + " " + WIDTH + " " + mask.compressed() + "\n");
@@ -403,7 +403,7 @@ class MotCommandsTest extends CommandTest {
         StringBuilder masks = new StringBuilder();
         for (int frame = 1; frame < FRAMES - 1; frame += 1 + random.nextInt(8) / 7) {
             Path file = folder.resolve(String.format(Locale.ROOT, "labels/masks/%s/%05d.png", video, frame - 1));
-            byte[] labels = new PalettePng().read(file).labels();
+            byte[] labels = PalettePng.read(file).labels();
             byte[] shifted = new byte[labels.length];
             int shift = WIDTH * random.nextInt(8);
             System.arraycopy(labels, 0, shifted, shift, labels.length - shift);
@@ -435,7 +435,7 @@ class MotCommandsTest extends CommandTest {
             }
             if (!ignored.isEmpty()) {
                 masks.append(frame + " 10000 10 " + HEIGHT + " " + WIDTH + " "
-                        + Rle.merge(ignored, false).compressed() + "\n");
+                        + Rle.union(ignored).compressed() + "\n");
             }
         }
         text("truth/mot/" + video + "/gt/gt.txt", boxes.toString());

@@ -144,7 +144,7 @@ class ClassFileTest {
 
     @Test
     void theOutputsOfANetworkMayShareAName() {
-        assertThat(ClassFile.numbered(new DiskFiles(false), "N/A,person,N/A,car"))
+        assertThat(ClassFile.numbered(DiskFiles.FAST, "N/A,person,N/A,car"))
                 .containsExactly("N/A", "person", "N/A", "car");
     }
 }

@@ -207,7 +207,7 @@ class HtmlReportTest {
         Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
                 .write(out, summary("test", videos), videos, store);
         JsonNode frames = data(page).at("/videos/0/frames");
-        assertThat(frames).hasSize(HtmlReport.MAX_PICTURES_A_VIDEO);
+        assertThat(frames).hasSize(HtmlReport.MAX_IMAGES_A_VIDEO);
         assertThat(frames.get(120).get("index").asInt()).isEqualTo(500);
         assertThat(data(page).at("/videos/0/totalFrames").asInt()).isEqualTo(1000);
     }

@@ -377,7 +377,7 @@ class CombinedFeaturesTest {
     }
 
     private static Rle union(List<Mask> masks) {
-        return masks.stream().map(Mask::pixels).reduce(NOTHING, (a, b) -> Rle.merge(List.of(a, b), false));
+        return masks.stream().map(Mask::pixels).reduce(NOTHING, Rle::or);
     }
 
     private void assertNoCorrectionIsLost() {

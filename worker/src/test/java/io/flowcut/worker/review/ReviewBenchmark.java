@@ -234,7 +234,7 @@ class ReviewBenchmark {
 
     private List<Rle> truth(String video, int frame) {
         Path file = davis.resolve(String.format(Locale.ROOT, "Annotations/%s/%05d.png", video, frame));
-        return List.copyOf(new PalettePng().read(file).objects().values());
+        return List.copyOf(PalettePng.read(file).objects().values());
     }
 
     @Test
@@ -245,7 +245,7 @@ class ReviewBenchmark {
                 video -> List.of(new Track(
                         1,
                         1,
-                        List.of(new TrackMask(0, Rle.merge(truth(video.source().videoId(), 0), false), 1)))));
+                        List.of(new TrackMask(0, Rle.union(truth(video.source().videoId(), 0)), 1)))));
         Reviewed review = serve(out);
         Map<String, List<Timed<Double>>> results = new LinkedHashMap<>();
         try {

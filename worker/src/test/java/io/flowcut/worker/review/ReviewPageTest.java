@@ -426,7 +426,7 @@ window.fetch = async (url, options) => {
     void aNegativeClickOnALaterFrameMendsAMaskOfTwoFromThereOn() throws Exception {
         Rle square = mask(1, 4);
         Rle atTheEnd = mask(2, 5);
-        Rle both = Rle.merge(List.of(mask(1, 3), mask(2, 3)), false);
+        Rle both = mask(1, 3).or(mask(2, 3));
         try (Reviewed review = open(Reviewed.sam(withSam))) {
             review.edit(new Edit.Join(), FIRST, 1, 2);
             browser.awaitCount(".tile", 3);

@@ -273,8 +273,7 @@ class ReviewQueueTest {
     }
 
     private static Rle truth(Path davis, int frame) {
-        return new PalettePng()
-                .read(davis.resolve("Annotations/libby/0000" + frame + ".png"))
+        return PalettePng.read(davis.resolve("Annotations/libby/0000" + frame + ".png"))
                 .objects()
                 .get(1);
     }

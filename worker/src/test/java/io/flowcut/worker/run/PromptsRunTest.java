@@ -68,7 +68,7 @@ class PromptsRunTest {
             }
             String name = FrameSource.numbered(frame) + ".png";
             Pictures.write(new RgbImage(160, 120, pixels), clip.resolve(name));
-            Files.write(truth.resolve(name), new PalettePng().encode(new LabelMap(160, 120, labels)));
+            Files.write(truth.resolve(name), PalettePng.encode(new LabelMap(160, 120, labels)));
         }
     }
 
@@ -79,8 +79,7 @@ class PromptsRunTest {
     }
 
     private Map<Integer, Rle> masks(String of, int frame) {
-        return new PalettePng()
-                .read(folder.resolve(of).resolve(FrameSource.numbered(frame) + ".png"))
+        return PalettePng.read(folder.resolve(of).resolve(FrameSource.numbered(frame) + ".png"))
                 .objects();
     }
 
@@ -108,7 +107,7 @@ class PromptsRunTest {
     void aMaskOfOneFrameStaysExactAndIsFollowedBothWaysWhileTheOtherObjectIsAdded() throws IOException {
         byte[] labels = new byte[160 * 120];
         masks("clip/masks", 2).get(1).paint(labels, (byte) 9);
-        Path prompt = Files.write(folder.resolve("00002.png"), new PalettePng().encode(new LabelMap(160, 120, labels)));
+        Path prompt = Files.write(folder.resolve("00002.png"), PalettePng.encode(new LabelMap(160, 120, labels)));
 
         Outputs.Run run = label(clip, "--prompts", prompt.toString(), "--add-missing", "--region", "1,1,158,118");
 

@@ -123,7 +123,7 @@ class PublishingFaultsTest {
     @Tag("slow")
     void onADiskTheRetryLeavesTheOutputOfAnUndisturbedRun(Publisher job) throws Exception {
         storage = open(new Storage(options(""), StorageListener.NONE, faults::around));
-        direct = new DiskFiles(false);
+        direct = DiskFiles.FAST;
         out = Location.of(folder.resolve("out"));
         failEveryCall(job, Faults.Kind.values());
     }
@@ -287,8 +287,8 @@ class PublishingFaultsTest {
                 "<annotations><meta><project><tasks>" + task.formatted(0) + task.formatted(1)
                         + "</tasks><labels><label><name>car</name></label></labels></project></meta>"
                         + track.formatted(0) + track.formatted(1) + "</annotations>");
-        return () ->
-                new ImportRun(CONFIG, out.toString()).run(new CvatImport(file, true, false), Optional.empty(), storage);
+        return () -> new ImportRun(CONFIG, out.toString())
+                .run(new CvatImport(file).with(CvatImport.Option.CLASSES, true), Optional.empty(), storage);
     }
 
     private Runnable assemble() {
@@ -346,7 +346,7 @@ class PublishingFaultsTest {
     @Test
     void labelsThatLostFilesAreCompletedOrRefusedButNeverDone() {
         storage = open(new Storage(options("")));
-        direct = new DiskFiles(false);
+        direct = DiskFiles.FAST;
         out = Location.of(folder.resolve("out"));
         FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
         dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))

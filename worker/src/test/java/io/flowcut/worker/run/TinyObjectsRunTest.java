@@ -40,7 +40,7 @@ class TinyObjectsRunTest {
         Path clip = Files.createDirectories(folder.resolve("ants"));
         byte[] floor = Pictures.moving(WIDTH, HEIGHT, 0, 0, 0).pixels();
         for (int frame = 0; frame < FRAMES; frame++) {
-            byte[] dark = Rle.merge(ants(frame), false).decode().pixels();
+            byte[] dark = Rle.union(ants(frame)).decode().pixels();
             byte[] rgb = new byte[floor.length];
             for (int i = 0; i < rgb.length; i++) {
                 rgb[i] = (byte) (dark[i / 3] == 0 ? 150 + (floor[i] & 0xff) / 8 : 30);
@@ -52,8 +52,8 @@ class TinyObjectsRunTest {
 
         assertThat(run.exitCode()).as(run.err()).isZero();
         for (int frame = 3; frame < FRAMES; frame++) {
-            Map<Integer, Rle> found = new PalettePng()
-                    .read(folder.resolve("out/masks/ants/" + FrameSource.numbered(frame) + ".png"))
+            Map<Integer, Rle> found = PalettePng.read(
+                            folder.resolve("out/masks/ants/" + FrameSource.numbered(frame) + ".png"))
                     .objects();
             assertThat(found).containsOnlyKeys(1, 2, 3, 4, 5, 6);
             assertThat(found.values()).containsExactlyInAnyOrderElementsOf(ants(frame));

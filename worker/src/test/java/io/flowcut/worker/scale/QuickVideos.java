@@ -130,7 +130,7 @@ final class QuickVideos {
     /** The steps of the dataset. */
     DatasetActivities activities() {
         FrameNames names = video -> List.of("00000", "00001");
-        DatasetActivitiesImpl real = new DatasetActivitiesImpl(store, names, new DiskFiles(false));
+        DatasetActivitiesImpl real = new DatasetActivitiesImpl(store, names, DiskFiles.FAST);
         return new DatasetActivities() {
             @Override
             public ManifestIndex indexManifest(ArtifactRef manifest) {
@@ -154,7 +154,7 @@ final class QuickVideos {
 
             @Override
             public DatasetResult assemble(AssembleRequest request) {
-                DiskFiles files = new DiskFiles(false);
+                DiskFiles files = DiskFiles.FAST;
                 return ActivityBoundary.call(progress -> new DatasetAssembly(store, names)
                         .process(
                                 request,

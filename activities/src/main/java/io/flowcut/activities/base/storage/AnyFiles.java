@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Files wherever they lie: each location says which file system serves it. S3 is reached when it is first needed. */
 public final class AnyFiles implements FileSystem, AutoCloseable {
-    private final FileSystem disk = new DiskFiles(false);
+    private final FileSystem disk = DiskFiles.FAST;
     private final StorageOptions options;
     private final StorageListener listener;
     private final S3Sizes sizes;

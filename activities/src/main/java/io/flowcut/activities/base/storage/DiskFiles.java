@@ -32,14 +32,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Files on local and mounted disks. A file is written beside its place, under a name that is shown to nobody, and renamed. */
 public final class DiskFiles implements FileSystem {
+    /** Its files outlive this process, but may not outlive a power cut. */
+    public static final DiskFiles FAST = new DiskFiles(/* durable= */ false);
+
+    /** Its files outlive a power cut, which takes some milliseconds a file. */
+    static final DiskFiles DURABLE = new DiskFiles(/* durable= */ true);
+
     private static final String DRAFT = ".flowcut-";
     /** A draft is written to all the time; one untouched for so long belongs to a killed process. */
     private static final Duration STALE = Duration.ofHours(6);
 
     private final boolean durable;
 
-    /** @param durable whether files outlive a power cut, and not only this process; it takes some milliseconds a file */
-    public DiskFiles(boolean durable) {
+    private DiskFiles(boolean durable) {
         this.durable = durable;
     }
 

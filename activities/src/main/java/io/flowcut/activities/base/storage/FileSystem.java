@@ -36,6 +36,14 @@ public interface FileSystem {
     /** Looks at a file or folder; empty when there is none. */
     Optional<Entry> stat(Location place);
 
+    default boolean isFolder(Location place) {
+        return stat(place).filter(Entry::folder).isPresent();
+    }
+
+    default boolean isFile(Location place) {
+        return stat(place).filter(entry -> !entry.folder()).isPresent();
+    }
+
     /** Shows what lies directly in a folder, in no order. */
     void list(Location folder, Consumer<Entry> found);
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /** JSON as the program writes it where nothing else is asked of it. */
@@ -39,6 +40,15 @@ public final class Json {
             return COMPACT.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
             throw unwritable(value, e);
+        }
+    }
+
+    /** Reads back what this process wrote. */
+    public static <T> T own(byte[] json, Class<T> type) {
+        try {
+            return COMPACT.readValue(json, type);
+        } catch (IOException e) {
+            throw new IllegalStateException(type.getSimpleName() + " that this process wrote cannot be read", e);
         }
     }
 

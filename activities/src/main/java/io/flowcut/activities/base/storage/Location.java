@@ -163,6 +163,11 @@ public final class Location {
         return dot > 0 ? name.substring(0, dot) : name;
     }
 
+    /** The last name of a path with slashes, without its ending. */
+    public static String stemOfPath(String path) {
+        return stem(path.substring(path.lastIndexOf('/') + 1));
+    }
+
     /** The name of this file in a folder above it, with slashes. */
     public String in(Location folder) {
         return path == null || folder.path == null

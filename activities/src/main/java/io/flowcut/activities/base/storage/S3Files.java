@@ -53,7 +53,8 @@ final class S3Files implements FileSystem {
         try {
             HeadObjectResponse head =
                     client.headObject(request -> request.bucket(file.bucket()).key(file.key()));
-            return Optional.of(new Entry(file, false, head.contentLength(), head.lastModified(), head.eTag()));
+            return Optional.of(
+                    new Entry(file, /* folder= */ false, head.contentLength(), head.lastModified(), head.eTag()));
         } catch (SdkException e) {
             return missing(file, e);
         }
@@ -79,7 +80,7 @@ final class S3Files implements FileSystem {
     }
 
     private static Entry folderEntry(Location folder) {
-        return new Entry(folder, true, 0, Instant.EPOCH, "");
+        return new Entry(folder, /* folder= */ true, 0, Instant.EPOCH, "");
     }
 
     /** What the keys of all objects in a folder begin with. */
@@ -121,7 +122,7 @@ final class S3Files implements FileSystem {
             // Some tools keep an empty object for a folder itself.
             if (object.key().length() > prefix) {
                 Location file = folder.resolve(object.key().substring(prefix));
-                found.accept(new Entry(file, false, object.size(), object.lastModified(), object.eTag()));
+                found.accept(new Entry(file, /* folder= */ false, object.size(), object.lastModified(), object.eTag()));
             }
         });
     }

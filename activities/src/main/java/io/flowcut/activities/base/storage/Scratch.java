@@ -45,7 +45,7 @@ public final class Scratch implements RecordStore {
     /** Making room goes a little below the limit, so that not every file asks for it again. */
     private static final double ROOM = 0.95;
 
-    private final DiskFiles disk = new DiskFiles(false);
+    private final DiskFiles disk = DiskFiles.FAST;
     private final Path folder;
     private final long limit;
     private final StorageListener listener;

@@ -56,7 +56,7 @@ public final class Storage implements AutoCloseable {
             throw e;
         }
         artifacts = new ArtifactStore(
-                root.path().isPresent() ? around.apply(new DiskFiles(true)) : files, root, listener, options.scratch());
+                root.path().isPresent() ? around.apply(DiskFiles.DURABLE) : files, root, listener, options.scratch());
     }
 
     private Storage(ArtifactStore artifacts, Path scratch) {

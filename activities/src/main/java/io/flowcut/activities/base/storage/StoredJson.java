@@ -77,6 +77,15 @@ public final class StoredJson {
         }
     }
 
+    /** Reads a small object that can be made again, so that one of another form counts as lost. */
+    public static <T> T readOrLost(ArtifactStore store, ArtifactRef stored, Class<T> type) {
+        try {
+            return Json.COMPACT.readValue(store.read(stored), type);
+        } catch (IOException e) {
+            throw FlowCutException.lost(stored.uri(), "not what FlowCut stored: " + e.getMessage(), e);
+        }
+    }
+
     /**
      * What an earlier step stored under a key.
      *

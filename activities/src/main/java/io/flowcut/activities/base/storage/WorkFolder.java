@@ -35,7 +35,7 @@ public final class WorkFolder implements AutoCloseable {
 
     /** Removes a folder with all that is in it; nothing happens where there is none. */
     public static void remove(Path folder) {
-        new DiskFiles(false).deleteAll(Location.of(folder));
+        DiskFiles.FAST.deleteAll(Location.of(folder));
     }
 
     @Override

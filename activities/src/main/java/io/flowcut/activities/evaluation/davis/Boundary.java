@@ -20,11 +20,11 @@ import org.bytedeco.opencv.opencv_core.Rect;
  * @param near 1 where it is at most the tolerance away, else 0; empty when there is no boundary
  */
 record Boundary(int[] pixels, byte[] near) {
-    /** Share of the picture's diagonal that a boundary may be off, rounded up to whole pixels. */
+    /** Share of the image's diagonal that a boundary may be off, rounded up to whole pixels. */
     private static final double TOLERANCE = 0.008;
 
     /**
-     * The boundaries of the labels up to the given one, with the tolerance that DAVIS gives a picture of that size. That of
+     * The boundaries of the labels up to the given one, with the tolerance that DAVIS gives an image of that size. That of
      * 0, the background, stays empty.
      */
     static Boundary[] ofLabels(LabelMap map, int labels) {

@@ -2,6 +2,7 @@ package io.flowcut.activities.evaluation.davis;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.objects.LabelMap;
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
 /**
  * Scores masks as the official evaluator of DAVIS 2017 does. The true objects of a sequence are those that its first
  * frame's labels count up to. Every frame of the truth needs a file. One
- * pair of pictures a processor is in memory.
+ * pair of images a processor is in memory.
  */
 public final class DavisEvaluator {
     /** The most found objects that the unsupervised challenge takes. */
@@ -37,13 +38,6 @@ public final class DavisEvaluator {
         SEMI_SUPERVISED
     }
 
-    /**
-     * The true masks of a sequence.
-     *
-     * @param folder palette PNGs, one a frame
-     */
-    public record Truth(String name, Path folder) {}
-
     /** @param maxProposals the highest label that a found object of the unsupervised task may have, to 254 */
     public DavisEvaluator(Task task, int maxProposals) {
         this.task = task;
@@ -55,13 +49,13 @@ public final class DavisEvaluator {
     /**
      * Scores the sequences.
      *
-     * @param found folder that holds a folder for each sequence, with a picture named as each of its frames
-     * @throws FlowCutException of type BadInput when a picture is missing, unreadable or of another size than its truth,
+     * @param found folder that holds a folder for each sequence, with an image named as each of its frames
+     * @throws FlowCutException of type BadInput when an image is missing, unreadable or of another size than its truth,
      *     or holds a label that is too high
      */
-    public DavisResult evaluate(List<Truth> truth, Path found) {
+    public DavisResult evaluate(List<Clip> truth, Path found) {
         List<DavisResult.Sequence> sequences = new ArrayList<>();
-        for (Truth sequence : truth) {
+        for (Clip sequence : truth) {
             Path folder = found.resolve(sequence.name());
             if (!Files.isDirectory(folder)) {
                 throw badInput(folder.toString(), "no such folder; every sequence of the ground truth needs one");
@@ -71,12 +65,12 @@ public final class DavisEvaluator {
         return new DavisResult(task, sequences);
     }
 
-    private DavisResult.Sequence evaluate(Truth sequence, Path folder) {
-        MaskFolder masks = new MaskFolder(sequence.folder());
+    private DavisResult.Sequence evaluate(Clip sequence, Path folder) {
+        MaskFolder masks = new MaskFolder(sequence.masks());
         List<Path> files = List.copyOf(masks.files().values());
         List<String> names = List.copyOf(masks.files().keySet());
         Function<String, Path> found = FrameFiles.maskOf(folder);
-        int objects = highest(masks.read(files.get(0)), LabelMap.VOID - 1);
+        int objects = masks.read(files.get(0)).highest(LabelMap.VOID - 1);
         int skipped = task == Task.SEMI_SUPERVISED ? 1 : 0;
         int counted = files.size() - 2 * skipped;
         if (counted < 1) {
@@ -108,7 +102,7 @@ public final class DavisEvaluator {
         if (!Files.isRegularFile(file)) {
             throw badInput(file.toString(), "missing; every frame of the ground truth needs an image");
         }
-        LabelMap found = new PalettePng().read(file);
+        LabelMap found = PalettePng.read(file);
         if (found.width() != truth.width() || found.height() != truth.height()) {
             throw badInput(
                     file.toString(),
@@ -120,7 +114,7 @@ public final class DavisEvaluator {
 
     private Frame compare(LabelMap truth, int objects, Path file) {
         LabelMap found = readFound(file, truth);
-        int proposals = highest(found, LabelMap.VOID);
+        int proposals = found.highest(LabelMap.VOID);
         int limit = task == Task.UNSUPERVISED ? maxProposals : objects;
         if (proposals > limit) {
             String allowed = task == Task.UNSUPERVISED
@@ -131,14 +125,5 @@ public final class DavisEvaluator {
         // As the official evaluator has it, which does not pass void pixels on in the semi-supervised task.
         LabelMap judged = task == Task.UNSUPERVISED ? FrameScores.outsideVoid(truth, found) : found;
         return new Frame(truth.width(), truth.height(), proposals, FrameScores.compare(truth, objects, judged));
-    }
-
-    /** The highest label that is there, up to a limit. */
-    private static int highest(LabelMap map, int most) {
-        int highest = 0;
-        for (byte label : map.labels()) {
-            highest = (label & 0xff) <= most ? Math.max(highest, label & 0xff) : highest;
-        }
-        return highest;
     }
 }

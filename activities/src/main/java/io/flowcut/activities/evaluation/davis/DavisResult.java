@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * J and F of a whole dataset. Global figures are means over the objects of all sequences.
+ * J and F of a whole dataset. Global metrics are means over the objects of all sequences.
  */
 public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
     /**
@@ -38,33 +38,33 @@ public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
     public record Sequence(
             String name, int frames, int framesEvaluated, int width, int height, int proposals, List<Subject> objects) {
         /** Means over the objects, under their official names. */
-        public Map<String, Double> figures() {
-            return DavisResult.figures(objects);
+        public Map<String, Double> metrics() {
+            return DavisResult.metrics(objects);
         }
     }
 
     /** Means over the objects of all sequences, under their official names. */
-    public Map<String, Double> figures() {
+    public Map<String, Double> metrics() {
         List<Subject> all = new ArrayList<>();
         sequences.forEach(sequence -> all.addAll(sequence.objects()));
-        return figures(all);
+        return metrics(all);
     }
 
     /** Means over objects, under their official names. */
-    public static Map<String, Double> figures(List<Subject> objects) {
+    public static Map<String, Double> metrics(List<Subject> objects) {
         Statistics region =
                 Statistics.mean(objects.stream().map(Subject::region).toList());
         Statistics contour =
                 Statistics.mean(objects.stream().map(Subject::contour).toList());
-        Map<String, Double> figures = new LinkedHashMap<>();
-        figures.put("J&F-Mean", (region.mean() + contour.mean()) / 2);
-        figures.put("J-Mean", region.mean());
-        figures.put("J-Recall", region.recall());
-        figures.put("J-Decay", region.decay());
-        figures.put("F-Mean", contour.mean());
-        figures.put("F-Recall", contour.recall());
-        figures.put("F-Decay", contour.decay());
-        return figures;
+        Map<String, Double> metrics = new LinkedHashMap<>();
+        metrics.put("J&F-Mean", (region.mean() + contour.mean()) / 2);
+        metrics.put("J-Mean", region.mean());
+        metrics.put("J-Recall", region.recall());
+        metrics.put("J-Decay", region.decay());
+        metrics.put("F-Mean", contour.mean());
+        metrics.put("F-Recall", contour.recall());
+        metrics.put("F-Decay", contour.decay());
+        return metrics;
     }
 
     /**

@@ -19,15 +19,12 @@ record FrameScores(int found, double[][] region, double[][] contour, double[] em
      * @param found labels of the same size, without void pixels
      */
     static FrameScores compare(LabelMap truth, int objects, LabelMap found) {
-        int foundObjects = 0;
-        for (byte label : found.labels()) {
-            foundObjects = Math.max(foundObjects, label & 0xff);
-        }
+        int foundObjects = found.highest(LabelMap.VOID);
         long[][] shared = sharedPixels(truth, objects, found, foundObjects);
         Boundary[] trueBoundaries = Boundary.ofLabels(truth, objects);
         Boundary[] foundBoundaries = Boundary.ofLabels(found, foundObjects);
-        int[] trueAreas = areas(truth);
-        int[] foundAreas = areas(found);
+        int[] trueAreas = truth.areas();
+        int[] foundAreas = found.areas();
         double[][] region = new double[objects][foundObjects];
         double[][] contour = new double[objects][foundObjects];
         double[] emptyRegion = new double[objects];
@@ -58,14 +55,6 @@ record FrameScores(int found, double[][] region, double[][] contour, double[] em
             }
         }
         return kept == labels ? found : new LabelMap(found.width(), found.height(), kept);
-    }
-
-    private static int[] areas(LabelMap map) {
-        int[] areas = new int[LabelMap.VOID + 1];
-        for (byte label : map.labels()) {
-            areas[label & 0xff]++;
-        }
-        return areas;
     }
 
     private static long[][] sharedPixels(LabelMap truth, int objects, LabelMap found, int foundObjects) {

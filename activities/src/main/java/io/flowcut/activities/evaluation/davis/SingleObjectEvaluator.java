@@ -3,6 +3,7 @@ package io.flowcut.activities.evaluation.davis;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.evaluation.davis.DavisResult.Subject;
+import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.objects.LabelMap;
@@ -41,7 +42,12 @@ public final class SingleObjectEvaluator {
      *
      * @param frames names of the frames that count
      */
-    public record Sequence(String name, List<String> frames, Subject first, Subject all, Subject best) {
+    public record Sequence(Clip clip, List<String> frames, Subject first, Subject all, Subject best) {
+
+        public String name() {
+            return clip.name();
+        }
+
         /** The scores of what is taken for the object. */
         public Subject score(Choice choice) {
             return switch (choice) {
@@ -57,21 +63,21 @@ public final class SingleObjectEvaluator {
     /**
      * Scores a sequence.
      *
-     * @param truth folder of PNGs, one a frame
      * @param found folder of palette PNGs with the same names
-     * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when a picture is missing, unreadable or of
+     * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when an image is missing, unreadable or of
      *     another size than its truth, or no frame counts
      */
-    public Sequence evaluate(String name, Path truth, Path found) {
-        MaskFolder masks = new MaskFolder(truth);
+    public Sequence evaluate(Clip clip, Path found) {
+        MaskFolder masks = new MaskFolder(clip.masks());
         Map<String, Path> files = masks.files();
         if (files.size() < 3) {
-            throw badInput(truth.toString(), files.size() + " frames, of which the first and the last do not count");
+            throw badInput(
+                    clip.masks().toString(), files.size() + " frames, of which the first and the last do not count");
         }
         List<Map.Entry<String, Path>> counted = List.copyOf(files.entrySet()).subList(1, files.size() - 1);
         Function<String, Path> foundMask = FrameFiles.maskOf(found);
         List<Frame> frames = counted.parallelStream()
-                .map(file -> compare(asOne(masks.read(file.getValue())), foundMask.apply(file.getKey())))
+                .map(file -> compare(masks.read(file.getValue()).asOneObject(), foundMask.apply(file.getKey())))
                 .toList();
         List<FrameScores> tracks = frames.stream().map(Frame::tracks).toList();
         int highest = tracks.stream().mapToInt(FrameScores::found).max().orElse(0);
@@ -79,7 +85,7 @@ public final class SingleObjectEvaluator {
         SequenceScores together =
                 new SequenceScores(frames.stream().map(Frame::together).toList(), 1, 1);
         return new Sequence(
-                name,
+                clip,
                 counted.stream().map(Map.Entry::getKey).toList(),
                 single.byLabel().get(0),
                 together.byLabel().get(0),
@@ -88,15 +94,6 @@ public final class SingleObjectEvaluator {
 
     private static Frame compare(LabelMap truth, Path foundFile) {
         LabelMap found = DavisEvaluator.readFound(foundFile, truth);
-        return new Frame(FrameScores.compare(truth, 1, found), FrameScores.compare(truth, 1, asOne(found)));
-    }
-
-    /** All that has a label, as one object. */
-    static LabelMap asOne(LabelMap map) {
-        byte[] one = new byte[map.labels().length];
-        for (int i = 0; i < one.length; i++) {
-            one[i] = (byte) (map.labels()[i] == 0 ? 0 : 1);
-        }
-        return new LabelMap(map.width(), map.height(), one);
+        return new Frame(FrameScores.compare(truth, 1, found), FrameScores.compare(truth, 1, found.asOneObject()));
     }
 }

@@ -1,7 +1,7 @@
 package io.flowcut.activities.evaluation.davis;
 
 import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator.Sequence;
-import io.flowcut.activities.formats.benchmark.DavisFolders;
+import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.objects.LabelMap;
@@ -17,23 +17,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * A picture of the frames where the first track has the lowest J, the worst first: one from each half of a sequence, with
+ * An image of the frames where the first track has the lowest J, the worst first: one from each half of a sequence, with
  * all tracks in colour and a white line along the true object.
  */
 public final class WorstFrames {
-    private record Cell(String sequence, String frame, double region) {}
+    private record Cell(Clip clip, String frame, double region) {}
 
     /**
      * The sheet as a PNG file.
      *
-     * @param truth where the sequences were read from
      * @param found folder of the found masks, with a folder for each sequence
      */
-    public byte[] process(List<Sequence> sequences, DavisFolders truth, Path found) {
+    public byte[] process(List<Sequence> sequences, Path found) {
         List<Cell> cells = new ArrayList<>();
         for (Sequence sequence : sequences) {
             int frames = sequence.frames().size();
@@ -42,44 +40,41 @@ public final class WorstFrames {
         }
         cells.sort(Comparator.comparingDouble(Cell::region));
         ContactSheet sheet = new ContactSheet();
-        cells.forEach(cell -> draw(sheet, cell, truth, found));
+        cells.forEach(cell -> draw(sheet, cell, found));
         return sheet.png();
     }
 
     private static void addWorst(List<Cell> cells, Sequence sequence, int from, int to) {
         List<Double> region = sequence.first().regionPerFrame();
         IntStream.range(from, to)
-                .mapToObj(i -> new Cell(sequence.name(), sequence.frames().get(i), region.get(i)))
+                .mapToObj(i -> new Cell(sequence.clip(), sequence.frames().get(i), region.get(i)))
                 .min(Comparator.comparingDouble(Cell::region))
                 .ifPresent(cells::add);
     }
 
-    private static void draw(ContactSheet sheet, Cell cell, DavisFolders truth, Path found) {
-        Function<Path, Path> file =
-                root -> FrameFiles.maskOf(root.resolve(cell.sequence())).apply(cell.frame());
-        PalettePng png = new PalettePng();
-        LabelMap object = SingleObjectEvaluator.asOne(
-                new MaskFolder(truth.masks().resolve(cell.sequence())).read(file.apply(truth.masks())));
-        MaskOverlay overlay = new MaskOverlay(picture(
-                truth.pictures()
-                        .flatMap(folder -> Optional.ofNullable(
-                                FrameFiles.of(folder.resolve(cell.sequence())).get(cell.frame()))),
-                object.width(),
-                object.height()));
-        png.read(file.apply(found)).objects().forEach(overlay::add);
+    private static void draw(ContactSheet sheet, Cell cell, Path found) {
+        Clip clip = cell.clip();
+        LabelMap object = new MaskFolder(clip.masks())
+                .read(FrameFiles.maskOf(clip.masks()).apply(cell.frame()))
+                .asOneObject();
+        MaskOverlay overlay = new MaskOverlay(
+                image(Optional.ofNullable(clip.frames().get(cell.frame())), object.width(), object.height()));
+        PalettePng.read(FrameFiles.maskOf(found.resolve(clip.name())).apply(cell.frame()))
+                .objects()
+                .forEach(overlay::add);
         sheet.add(
                 overlay.paint(object.labels()),
-                String.format(Locale.ROOT, "%s %s, J %.3f", cell.sequence(), cell.frame(), cell.region()));
+                String.format(Locale.ROOT, "%s %s, J %.3f", clip.name(), cell.frame(), cell.region()));
     }
 
-    /** A frame at the size of its masks; grey where there is no picture. */
-    private static BufferedImage picture(Optional<Path> file, int width, int height) {
-        BufferedImage picture = new BufferedImage(width, height, BufferedImage.TYPE_INT_RGB);
-        Graphics2D graphics = picture.createGraphics();
+    /** A frame at the size of its masks; grey where there is no image. */
+    private static BufferedImage image(Optional<Path> file, int width, int height) {
+        BufferedImage image = new BufferedImage(width, height, BufferedImage.TYPE_INT_RGB);
+        Graphics2D graphics = image.createGraphics();
         graphics.setColor(Color.LIGHT_GRAY);
         graphics.fillRect(0, 0, width, height);
-        file.ifPresent(path -> graphics.drawImage(FrameFiles.picture(path), 0, 0, width, height, null));
+        file.ifPresent(path -> graphics.drawImage(FrameFiles.image(path), 0, 0, width, height, null));
         graphics.dispose();
-        return picture;
+        return image;
     }
 }

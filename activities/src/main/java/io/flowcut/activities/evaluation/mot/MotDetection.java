@@ -20,6 +20,11 @@ record MotDetection(
         double width,
         double height,
         @Nullable Rle mask) {
+
+    static MotDetection of(long id, @Nullable String category, Rle mask) {
+        return of(id, category, /* ignored= */ false, mask);
+    }
+
     static MotDetection of(long id, @Nullable String category, boolean ignored, Rle mask) {
         Box box = mask.box();
         return new MotDetection(id, category, ignored, box.left(), box.top(), box.width(), box.height(), mask);

@@ -4,7 +4,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -48,33 +48,26 @@ public final class MotEvaluator {
     public MotEvaluator(Path predicted, MotOptions options) {
         this.predicted = predicted;
         this.options = options;
-        texts = DatasetOpener.isLabels(predicted) ? Map.of() : MotFolders.texts(predicted);
+        texts = DatasetFinder.isLabels(predicted) ? Map.of() : DatasetFinder.motTexts(predicted);
         dataset = texts.isEmpty() ? Optional.of(open(predicted)) : Optional.empty();
     }
 
     private static LabelledDataset open(Path path) {
-        Optional<LabelRun> run = DatasetOpener.isLabels(path)
-                ? LabelRun.find(
-                        new DiskFiles(false),
-                        Files.isDirectory(path)
-                                ? Location.of(path)
-                                : Location.of(path).parent())
-                : Optional.empty();
-        return new DatasetPart(
-                new DatasetOpener(Optional.empty()).open(path),
-                Optional.empty(),
-                true,
-                run.map(LabelRun::byId).orElse(Map.of()));
+        Location folder =
+                Files.isDirectory(path) ? Location.of(path) : Location.of(path).parent();
+        Optional<LabelRun> run =
+                DatasetFinder.isLabels(path) ? LabelRun.find(DiskFiles.FAST, folder) : Optional.empty();
+        return new DatasetPart(DatasetFinder.open(path), run.map(LabelRun::byId).orElse(Map.of()));
     }
 
     /** @throws FlowCutException of type BadInput when a file is malformed, the two sides do not fit each other, or they fit in two ways */
     public Result evaluate(Path groundTruth) {
-        Map<String, Path> files = MotFolders.truth(groundTruth, options.masks());
+        Map<String, Path> files = DatasetFinder.groundTruth(groundTruth, options.masks());
         Map<String, String> partners = partners(files.keySet());
         Map<String, Sequence> truths = readTruth(only(files, partners.keySet()::contains));
         Map<String, Sequence> found = MotText.read(only(texts, partners::containsValue));
         boolean masks = hasMasks(truths.values());
-        boolean info = truths.values().stream().map(Sequence::source).anyMatch(MotFolders::hasInfo);
+        boolean info = truths.values().stream().map(Sequence::source).anyMatch(DatasetFinder::hasSequenceInfo);
         ScoredClasses classes = new ScoredClasses(groundTruth, truths.values(), masks, info, options);
 
         List<FirstFrames.Texts> pairs = new ArrayList<>();
@@ -219,7 +212,7 @@ public final class MotEvaluator {
         Optional<Set<String>> wanted = options.category()
                 .map(name -> found.text()
                         ? classes.inPredictions(
-                                name, MotFolders.classes(found.source(), predicted), firstClass, truth, found)
+                                name, DatasetFinder.motClasses(found.source(), predicted), firstClass, truth, found)
                         : Set.of(name));
         if (wanted.isEmpty() && classes.benchmark() && found.text() && found.masks()) {
             // TrackEval reads one class of a MOTS file alone.

@@ -125,7 +125,6 @@ final class MotText {
                 List.of(),
                 categories,
                 sizes.stream().findFirst().orElse(null),
-                masks.contains(true),
-                true);
+                masks.contains(true) ? Sequence.Kind.MASKS_IN_TEXT : Sequence.Kind.BOXES_IN_TEXT);
     }
 }

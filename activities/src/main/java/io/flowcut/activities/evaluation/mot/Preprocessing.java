@@ -95,7 +95,7 @@ record Preprocessing(String sequence, boolean masks, boolean benchmark, Optional
                 .toList();
         BitSet inside = new BitSet();
         if (!regions.isEmpty()) {
-            Rle region = Rle.merge(regions, false);
+            Rle region = Rle.union(regions);
             for (int j = 0; j < predicted.size(); j++) {
                 Rle mask = predicted.get(j).pixels();
                 inside.set(j, 2 * Rle.intersection(mask, region) > mask.area());

@@ -2,6 +2,7 @@ package io.flowcut.activities.evaluation.mot;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.labels.MotLabels;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -19,7 +20,6 @@ import java.util.stream.IntStream;
 final class ScoredClasses {
     private static final String PEDESTRIAN = "pedestrian";
     private static final String PEOPLE = "(?i)pedestrian|person";
-    private static final List<String> MOTS_CLASSES = List.of("car", PEDESTRIAN);
 
     private final Path root;
     private final Collection<Sequence> sequences;
@@ -39,7 +39,7 @@ final class ScoredClasses {
         if (info || options.category().isPresent() || !options.truthCategories().isEmpty()) {
             sequences.stream()
                     .filter(Sequence::text)
-                    .forEach(one -> lists.put(one.source(), MotFolders.classes(one.source(), root)));
+                    .forEach(one -> lists.put(one.source(), DatasetFinder.motClasses(one.source(), root)));
         }
         first = MotText.firstClass(sequences);
         benchmark = info && first == 1 && lists.values().stream().allMatch(this::fitsBenchmark);
@@ -57,7 +57,7 @@ final class ScoredClasses {
             return true;
         }
         return masks
-                ? list.size() == MOTS_CLASSES.size() && list.get(1).matches(PEOPLE)
+                ? list.size() == MotLabels.MOTS_CLASSES.size() && list.get(1).matches(PEOPLE)
                 : list.size() == 1 || list.indexOf("distractor") == MotLabels.CLASSES.indexOf("distractor");
     }
 
@@ -74,7 +74,7 @@ final class ScoredClasses {
                 requireUsed(name);
                 return List.of(name);
             }
-            if (!benchmark && rows(List.of(), true).size() > 1) {
+            if (!benchmark && rows(List.of()).size() > 1) {
                 throw badInput(root.toString(), "no class is called " + name + classesInUse());
             }
         }
@@ -82,7 +82,7 @@ final class ScoredClasses {
     }
 
     private boolean isUsed(String name) {
-        return !rows(List.of(name), true).isEmpty();
+        return !rows(List.of(name)).isEmpty();
     }
 
     private void requireUsed(String name) {
@@ -92,7 +92,7 @@ final class ScoredClasses {
     }
 
     private String classesInUse() {
-        Set<String> used = rows(List.of(), true).keySet();
+        Set<String> used = rows(List.of()).keySet();
         return used.isEmpty()
                 ? "; its objects have no classes"
                 : "; choose among its classes with --gt-class: " + String.join(", ", used);
@@ -113,14 +113,14 @@ final class ScoredClasses {
 
     /** The numbers of a class in predictions that are text. Without a class list, they are those of the ground truth or of the format. */
     Set<String> inPredictions(String name, List<String> list, int firstClass, Sequence truth, Sequence predicted) {
-        List<String> usual = predicted.masks() ? MOTS_CLASSES : MotLabels.CLASSES;
+        List<String> usual = predicted.masks() ? MotLabels.MOTS_CLASSES : MotLabels.CLASSES;
         List<String> names = list.isEmpty() ? list(truth) : list;
         return names.isEmpty() ? numbers(name, usual, 1) : numbers(name, names, firstClass);
     }
 
     /** The numbers of the scored classes in predictions of MOTS text, which has other numbers than boxes have. */
     Set<String> inMots(Sequence truth) {
-        return in(truth).filter(any -> masks).orElse(numbers(PEDESTRIAN, MOTS_CLASSES, 1));
+        return in(truth).filter(any -> masks).orElse(numbers(PEDESTRIAN, MotLabels.MOTS_CLASSES, 1));
     }
 
     private List<String> list(Sequence truth) {
@@ -131,7 +131,7 @@ final class ScoredClasses {
         if (!list(truth).isEmpty() || first == 0) {
             return list(truth);
         }
-        return masks ? MOTS_CLASSES : benchmark ? MotLabels.CLASSES : List.of();
+        return masks ? MotLabels.MOTS_CLASSES : benchmark ? MotLabels.CLASSES : List.of();
     }
 
     /** Of a name or of a number. A person is a pedestrian where the names do not tell the two apart. */
@@ -148,15 +148,15 @@ final class ScoredClasses {
                 .collect(Collectors.toSet());
     }
 
-    /** The number of rows by the name of their class: those of the wanted classes, or those of the others. */
-    private SortedMap<String, Integer> rows(List<String> wanted, boolean inside) {
+    /** The number of rows by the name of their class, of the wanted classes or else of all. */
+    private SortedMap<String, Integer> rows(List<String> wanted) {
         SortedMap<String, Integer> rows = new TreeMap<>();
         for (Sequence truth : sequences) {
             List<String> names = names(truth);
             Optional<Set<String>> numbers = numbers(wanted, truth);
             truth.categories().forEach((number, count) -> {
                 int line = number.matches("\\d+") ? Integer.parseInt(number) - first : Integer.MAX_VALUE;
-                if (numbers.map(some -> some.contains(number)).orElse(true) == inside) {
+                if (numbers.map(some -> some.contains(number)).orElse(true)) {
                     rows.merge(line < names.size() ? names.get(line) : number, count, Integer::sum);
                 }
             });
@@ -164,14 +164,19 @@ final class ScoredClasses {
         return rows;
     }
 
+    private static int sum(Map<String, Integer> rows) {
+        return rows.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
     /** What was decided, as a clause. */
     String description() {
-        SortedMap<String, Integer> others = rows(chosen, false);
-        Set<String> scored = rows(chosen, true).keySet();
-        String classes = others.isEmpty()
+        SortedMap<String, Integer> rows = rows(chosen);
+        Set<String> scored = rows.keySet();
+        int others = sum(rows(List.of())) - sum(rows);
+        String classes = others == 0
                 ? "all its classes count"
                 : (scored.isEmpty() ? "no class" : "only " + String.join(", ", scored)) + " counts, and "
-                        + others.values().stream().mapToInt(Integer::intValue).sum()
+                        + others
                         + " rows of other classes are left out (--gt-class)";
         return benchmark ? "MOTChallenge's rules apply because of seqinfo.ini; " + classes : classes;
     }

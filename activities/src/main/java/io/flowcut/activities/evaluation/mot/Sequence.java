@@ -1,7 +1,5 @@
 package io.flowcut.activities.evaluation.mot;
 
-import static io.flowcut.workflows.error.FlowCutException.badInput;
-
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
@@ -9,12 +7,10 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LayeredMasks;
-import io.flowcut.workflows.video.Box;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param names the names of the frames from the first on, without endings; empty for a text file
  * @param categories how many rows of a text file have each class number, without those that are ignored
  * @param size null where nothing tells it
- * @param text whether it is a text file, whose frames without objects have no line
  */
 record Sequence(
         Path source,
@@ -41,28 +36,33 @@ record Sequence(
         List<String> names,
         Map<String, Integer> categories,
         @Nullable FrameSize size,
-        boolean masks,
-        boolean text) {
+        Kind kind) {
+
+    /** The frames without objects have no line in text. */
+    enum Kind {
+        BOXES_IN_TEXT,
+        MASKS_IN_TEXT,
+        MASKS
+    }
+
+    boolean masks() {
+        return kind != Kind.BOXES_IN_TEXT;
+    }
+
+    boolean text() {
+        return kind != Kind.MASKS;
+    }
+
     /** PNG masks, whose void pixels are an ignore region. */
     static Sequence ofMasks(Path folder) {
         MaskFolder masks = new MaskFolder(folder);
         List<Path> files = List.copyOf(masks.files().values());
-        LabelMap first = masks.read(files.get(0));
-        FrameSize size = new FrameSize(first.width(), first.height());
+        FrameSize size = masks.size();
         IntFunction<List<MotDetection>> detections = frame -> {
-            LabelMap map = masks.read(files.get(frame - 1));
-            if (map.width() != size.width() || map.height() != size.height()) {
-                throw badInput(
-                        files.get(frame - 1).toString(), map.width() + "x" + map.height() + " among frames of " + size);
-            }
+            LabelMap map = masks.read(files.get(frame - 1), size);
             List<MotDetection> found = new ArrayList<>();
-            map.objects().forEach((id, mask) -> found.add(MotDetection.of(id, null, false, mask)));
-            BinaryMask ignored = BinaryMask.where(
-                    map.width(),
-                    map.height(),
-                    new Box(0, 0, map.width(), map.height()),
-                    i -> (map.labels()[i] & 0xff) == LabelMap.VOID);
-            found.add(MotDetection.of(LabelMap.VOID, null, true, Rle.encode(ignored)));
+            map.objects().forEach((id, mask) -> found.add(MotDetection.of(id, null, mask)));
+            found.add(MotDetection.of(LabelMap.VOID, null, /* ignored= */ true, map.mask(LabelMap.VOID)));
             return found;
         };
         return new Sequence(
@@ -72,8 +72,7 @@ record Sequence(
                 List.copyOf(masks.files().keySet()),
                 Map.of(),
                 size,
-                true,
-                false);
+                Kind.MASKS);
     }
 
     /** @param layered whether masks hide each other as in the PNG and MOTS files of the same labels */
@@ -91,7 +90,6 @@ record Sequence(
                     .mapToObj(i -> MotDetection.of(
                             seen.get(i).track().id(),
                             classes.get(seen.get(i).track().category()),
-                            false,
                             visible.get(i)))
                     .toList();
         };
@@ -99,12 +97,10 @@ record Sequence(
                 source,
                 IntStream.rangeClosed(1, video.frames()).toArray(),
                 detections,
-                ComputedList.of(
-                        dataset.frameNames(video), file -> Location.stem(file.substring(file.lastIndexOf('/') + 1))),
+                ComputedList.of(dataset.frameNames(video), Location::stemOfPath),
                 Map.of(),
                 new FrameSize(video.width(), video.height()),
-                true,
-                false);
+                Kind.MASKS);
     }
 
     int first() {

@@ -23,7 +23,7 @@ public final class YtvisEvaluator {
     private static final int AGNOSTIC = VisFile.NO_CATEGORY;
 
     /**
-     * The figures of YouTube-VIS.
+     * The metrics of YouTube-VIS.
      *
      * @param annotations number of true objects, crowds included
      * @param classAware means over the categories

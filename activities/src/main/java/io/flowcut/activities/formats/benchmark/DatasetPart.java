@@ -2,36 +2,66 @@ package io.flowcut.activities.formats.benchmark;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.FrameRanges;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.workflows.video.FrameRange;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One video of a dataset, or all of them with one kind of objects, or both. */
+/** A dataset with what its run.json says was labelled. It can be narrowed to one video, to one class, and to the complete frames. */
 public final class DatasetPart implements LabelledDataset {
+
     private final LabelledDataset all;
-    private final Optional<LabelledVideo> single;
-    private final boolean classes;
     private final Map<String, SourceVideo> sources;
 
-    /**
-     * @param video name of the only video; empty: all are wanted
-     * @param classes whether kinds of objects are told apart
-     * @param sources what run.json says of the videos, by their names
-     * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when there is no such video
-     */
-    public DatasetPart(LabelledDataset all, Optional<String> video, boolean classes, Map<String, SourceVideo> sources) {
-        this.sources = sources;
+    /** The chosen videos, with their indices in the whole dataset. */
+    private final List<LabelledVideo> originals;
+
+    private boolean classes = true;
+    private boolean onlyComplete;
+
+    /** @param sources what run.json says of the videos, by their names */
+    public DatasetPart(LabelledDataset all, Map<String, SourceVideo> sources) {
         this.all = all;
-        this.classes = classes;
-        single = video.map(name -> all.videos().stream()
-                .filter(one -> one.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> badInput(name, "no video of the dataset has this name")));
+        this.sources = sources;
+        originals = new ArrayList<>(all.videos());
+    }
+
+    /** @throws FlowCutException of type BadInput when there is no such video */
+    public void keepVideo(String name) {
+        originals.removeIf(video -> !video.name().equals(name));
+        if (originals.isEmpty()) {
+            throw badInput(name, "no video of the dataset has this name");
+        }
+    }
+
+    /** Gives all objects the same class. */
+    public void dropClasses() {
+        classes = false;
+    }
+
+    /** Keeps the frames that a person marked as complete, and the videos that have some. */
+    public void keepCompleteFrames() {
+        onlyComplete = true;
+        originals.removeIf(video -> complete(video).isEmpty());
+    }
+
+    private List<FrameRange> complete(LabelledVideo video) {
+        return sources.containsKey(video.name()) ? sources.get(video.name()).complete() : List.of();
+    }
+
+    private boolean keeps(LabelledVideo video, int frame) {
+        return !onlyComplete || FrameRanges.contain(complete(video), frame);
     }
 
     @Override
@@ -46,14 +76,15 @@ public final class DatasetPart implements LabelledDataset {
 
     @Override
     public List<LabelledVideo> videos() {
-        return single.map(video ->
-                        List.of(new LabelledVideo(0, video.name(), video.width(), video.height(), video.frames())))
-                .orElseGet(all::videos);
+        return new ComputedList<>(originals.size(), i -> {
+            LabelledVideo video = originals.get(i);
+            return new LabelledVideo(i, video.name(), video.width(), video.height(), video.frames());
+        });
     }
 
     @Override
     public List<String> frameNames(LabelledVideo video) {
-        return all.frameNames(single.orElse(video));
+        return all.frameNames(originals.get(video.index()));
     }
 
     @Override
@@ -61,23 +92,35 @@ public final class DatasetPart implements LabelledDataset {
         return Optional.ofNullable(sources.get(video.name()))
                 .filter(source -> source.frames() == video.frames())
                 .map(SourceVideo::coverage)
-                .orElseGet(() -> all.coverage(single.orElse(video)));
+                .orElseGet(() -> all.coverage(originals.get(video.index())));
     }
 
     @Override
-    public Optional<Path> picture(LabelledVideo video, int frame) {
-        return all.picture(single.orElse(video), frame);
+    public int[] labelledFrames(LabelledVideo video) {
+        return coverage(video)
+                .frames()
+                .frames()
+                .filter(frame -> keeps(video, frame))
+                .toArray();
+    }
+
+    @Override
+    public Optional<Path> image(LabelledVideo video, int frame) {
+        return all.image(originals.get(video.index()), frame);
     }
 
     @Override
     public void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer) {
-        all.tracks(
-                single.orElse(video),
-                track -> consumer.accept(new LabelledTrack(
-                        track.id(),
-                        classes ? track.category() : VisFile.FOREGROUND.id(),
-                        track.score(),
-                        track.crowd(),
-                        track.masks())));
+        all.tracks(originals.get(video.index()), track -> {
+            int category = classes ? track.category() : VisFile.FOREGROUND.id();
+            List<TrackMask> masks = onlyComplete
+                    ? track.masks().stream()
+                            .filter(mask -> keeps(video, mask.frame()))
+                            .toList()
+                    : track.masks();
+            if (!onlyComplete || !masks.isEmpty()) {
+                consumer.accept(new LabelledTrack(track.id(), category, track.score(), track.crowd(), masks));
+            }
+        });
     }
 }

@@ -2,26 +2,18 @@ package io.flowcut.activities.formats.benchmark;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.SpelledPath;
-import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -30,16 +22,16 @@ import javax.imageio.ImageIO;
 import javax.imageio.ImageReader;
 import javax.imageio.stream.ImageInputStream;
 
-/** The pictures of a dataset: frames, and palette PNGs with their masks. */
+/** The images of a dataset: frames, and palette PNGs with their masks. */
 public final class FrameFiles {
     private static final long MAX_PIXELS = 1L << 26;
-    private static final Set<String> PICTURES = Set.of("jpg", "jpeg", "png", "bmp");
+    private static final Set<String> IMAGES = Set.of("jpg", "jpeg", "png", "bmp");
     private static final Set<String> MASKS = Set.of("png");
 
     private FrameFiles() {}
 
     /** Whether a file's ending is that of an image. */
-    public static boolean isPicture(String name) {
+    public static boolean isImage(String name) {
         return name.matches("(?i).+\\.(jpe?g|png|bmp|tiff?|webp)");
     }
 
@@ -57,33 +49,36 @@ public final class FrameFiles {
     }
 
     /**
-     * Pictures by their names without ending, in natural order, as the frames of a folder that is labelled; none when there
+     * Images by their names without ending, in natural order, as the frames of a folder that is labelled; none when there
      * is no such folder. Those whose names begin with a dot are left out. Of several with one name the first by its ending
      * is taken, wherever the file system lists it.
      */
     public static Map<String, Path> of(Path folder) {
-        return of(folder, PICTURES);
+        return of(folder, IMAGES);
     }
 
     private static Map<String, Path> of(Path folder, Set<String> endings) {
         Map<String, Path> files = new TreeMap<>(new NaturalOrder());
-        if (!Files.isDirectory(folder)) {
-            return files;
-        }
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
-            for (Path file : entries) {
-                String name = file.getFileName().toString();
-                int dot = name.lastIndexOf('.');
-                if (dot > 0
-                        && name.charAt(0) != '.'
-                        && endings.contains(name.substring(dot + 1).toLowerCase(Locale.ROOT))) {
-                    files.merge(SpelledPath.composed(name.substring(0, dot)), file, FrameFiles::first);
-                }
+        entries(folder).forEachOrdered(file -> {
+            String name = file.getFileName().toString();
+            int dot = name.lastIndexOf('.');
+            if (dot > 0 && endings.contains(name.substring(dot + 1).toLowerCase(Locale.ROOT))) {
+                files.putIfAbsent(SpelledPath.composed(name.substring(0, dot)), file);
             }
-        } catch (IOException | DirectoryIteratorException e) {
+        });
+        return files;
+    }
+
+    /** What lies in a folder, sorted, without the names that begin with a dot; nothing where there is no such folder. */
+    static Stream<Path> entries(Path folder) {
+        if (!Files.isDirectory(folder)) {
+            return Stream.empty();
+        }
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.filter(entry -> !entry.getFileName().toString().startsWith(".")).sorted().toList().stream();
+        } catch (IOException | UncheckedIOException e) {
             throw badInput(folder.toString(), "the folder cannot be read: " + e.getMessage());
         }
-        return files;
     }
 
     /** Finds the PNG of a frame in a folder, whatever the case of its ending. Where there is none, it gives the usual name. */
@@ -93,7 +88,7 @@ public final class FrameFiles {
     }
 
     /** The file of this name in any case, such as gt.TXT for gt.txt; the path itself where there is none. */
-    public static Path inAnyCase(Path file) {
+    static Path inAnyCase(Path file) {
         Path folder = file.toAbsolutePath().resolveSibling("");
         String[] names = Files.exists(file) ? null : folder.toFile().list();
         return Stream.ofNullable(names)
@@ -105,56 +100,12 @@ public final class FrameFiles {
                 .orElse(file);
     }
 
-    private static Path first(Path one, Path other) {
-        return one.compareTo(other) <= 0 ? one : other;
-    }
-
-    /** Names relative to the folder of all videos. */
-    static List<String> names(String video, Map<String, Path> files) {
-        List<String> names = new ArrayList<>(files.size());
-        files.values().forEach(file -> names.add(video + "/" + file.getFileName()));
-        return names;
-    }
-
-    /** Names for frames that have none: VIDEO/00000.jpg and so on. */
-    static List<String> numbered(LabelledVideo video) {
-        return new ComputedList<>(video.frames(), frame -> video.name() + "/" + FrameSource.numbered(frame) + ".jpg");
-    }
-
     /**
-     * The picture of a name from a JSON file; empty where there is none, and for a name that leads out of the folder.
-     *
-     * @param root the folder that names are relative to; empty where the dataset is without pictures
-     */
-    static Optional<Path> find(Optional<Path> root, String name) {
-        if (root.isEmpty()) {
-            return Optional.empty();
-        }
-        Path folder = root.get().toAbsolutePath().normalize();
-        try {
-            Path picture = folder.resolve(name).normalize();
-            return picture.startsWith(folder) && Files.isRegularFile(picture) ? Optional.of(picture) : Optional.empty();
-        } catch (InvalidPathException e) {
-            // A name that no file of this system can have is that of no file.
-            return Optional.empty();
-        }
-    }
-
-    /** Gives a video a name that no earlier one has: with its id behind it where it must. */
-    static String unique(String name, long id, Set<String> taken) {
-        String unique = name;
-        while (!taken.add(unique)) {
-            unique = unique + "-" + id;
-        }
-        return unique;
-    }
-
-    /**
-     * Reads a JPEG, PNG or BMP picture.
+     * Reads a JPEG, PNG or BMP image.
      *
      * @throws FlowCutException of type BadInput when it is none, is damaged, or has more than 64 megapixels
      */
-    public static BufferedImage picture(Path file) {
+    public static BufferedImage image(Path file) {
         try (ImageInputStream stream = ImageIO.createImageInputStream(file.toFile())) {
             if (stream == null) {
                 throw badInput(file.toString(), "missing");
@@ -176,7 +127,7 @@ public final class FrameFiles {
         } catch (FlowCutException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
-            // The readers of the JDK answer some damaged pictures with unchecked exceptions.
+            // The readers of the JDK answer some damaged images with unchecked exceptions.
             throw new FlowCutException(ErrorType.BAD_INPUT, file + ": not a readable image: " + e.getMessage(), e);
         }
     }

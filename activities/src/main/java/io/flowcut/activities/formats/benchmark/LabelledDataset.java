@@ -44,6 +44,12 @@ public interface LabelledDataset {
      * @param masks its masks by frame, at most one a frame; may be empty
      */
     record LabelledTrack(long id, int category, double score, boolean crowd, List<TrackMask> masks) {
+
+        /** A single object. */
+        public LabelledTrack(long id, int category, double score, List<TrackMask> masks) {
+            this(id, category, score, /* crowd= */ false, masks);
+        }
+
         /** The track in the labelled frames; empty where a person drew it in others alone. */
         public Optional<LabelledTrack> in(LabelledFrames frames) {
             if (masks.stream().allMatch(mask -> frames.contains(mask.frame()))) {
@@ -98,8 +104,8 @@ public interface LabelledDataset {
         return coverage(video).frames().frames().toArray();
     }
 
-    /** The picture of a frame; empty where the dataset is without. */
-    Optional<Path> picture(LabelledVideo video, int frame);
+    /** The image of a frame; empty where the dataset is without. */
+    Optional<Path> image(LabelledVideo video, int frame);
 
     /** Tells of every object of a video, in the order of the dataset. */
     void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer);

@@ -1,5 +1,8 @@
 package io.flowcut.activities.formats.benchmark;
 
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.PalettePng;
 import java.nio.file.Path;
@@ -8,11 +11,10 @@ import java.util.Map;
 
 /** The masks of a video, a PNG a frame. Thread-safe. */
 public final class MaskFolder {
-    /** So many pictures say whether the masks have soft edges. */
+    /** So many images say whether the masks have soft edges. */
     private static final int SAMPLES = 8;
 
     private final Map<String, Path> files;
-    private final PalettePng png = new PalettePng();
     private final boolean soft;
 
     /**
@@ -25,8 +27,8 @@ public final class MaskFolder {
         List<Path> all = List.copyOf(files.values());
         int step = (all.size() + SAMPLES - 1) / SAMPLES;
         boolean found = false;
-        for (int i = 0; i < all.size() && !found && (i > 0 || png.isGrey(all.get(0))); i += step) {
-            found = png.isSoft(all.get(i));
+        for (int i = 0; i < all.size() && !found && (i > 0 || PalettePng.isGrey(all.get(0))); i += step) {
+            found = PalettePng.isSoft(all.get(i));
         }
         soft = found;
     }
@@ -38,6 +40,21 @@ public final class MaskFolder {
 
     /** Reads one of the files. */
     public LabelMap read(Path file) {
-        return soft ? png.readSoft(file) : png.read(file);
+        return soft ? PalettePng.readSoft(file) : PalettePng.read(file);
+    }
+
+    /** The size of the first mask. */
+    public FrameSize size() {
+        LabelMap first = read(files.values().iterator().next());
+        return new FrameSize(first.width(), first.height());
+    }
+
+    /** Reads one of the files, which must have this size. */
+    public LabelMap read(Path file, FrameSize size) {
+        LabelMap map = read(file);
+        if (map.width() != size.width() || map.height() != size.height()) {
+            throw badInput(file.toString(), map.width() + "x" + map.height() + " among frames of " + size);
+        }
+        return map;
     }
 }

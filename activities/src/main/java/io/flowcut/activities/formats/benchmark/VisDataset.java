@@ -1,12 +1,16 @@
 package io.flowcut.activities.formats.benchmark;
 
 import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.video.FrameSource;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,20 +23,20 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** A YouTube-VIS file, with the pictures beside it if they are there. */
+/** A YouTube-VIS file, with the images beside it if they are there. */
 final class VisDataset implements LabelledDataset {
     private final VisFile file;
-    private final Optional<Path> pictures;
+    private final Optional<Path> images;
     /** Of each video its entries: one, or the parts of a long one. */
     private final List<List<VisFile.Video>> entries = new ArrayList<>();
 
     private final List<LabelledVideo> videos = new ArrayList<>();
     private final Map<Long, List<VisFile.Entry>> annotations;
 
-    /** @param pictures folder that the names of frames are relative to */
-    VisDataset(VisFile file, Optional<Path> pictures) {
+    /** @param images folder that the names of frames are relative to */
+    VisDataset(VisFile file, Optional<Path> images) {
         this.file = file;
-        this.pictures = pictures;
+        this.images = images;
         annotations = file.byVideo();
         for (VisFile.Video entry : file.videos().values()) {
             if (!goesOn(entry)) {
@@ -44,7 +48,10 @@ final class VisDataset implements LabelledDataset {
         for (List<VisFile.Video> parts : entries) {
             VisFile.Video first = parts.get(0);
             // Segments of one video lie in its folder all together.
-            String name = FrameFiles.unique(first.name(), first.id(), names);
+            String name = first.name();
+            while (!names.add(name)) {
+                name += "-" + first.id();
+            }
             int frames = parts.stream().mapToInt(VisFile.Video::length).sum();
             videos.add(new LabelledVideo(videos.size(), name, first.width(), first.height(), frames));
         }
@@ -88,7 +95,11 @@ final class VisDataset implements LabelledDataset {
     public List<String> frameNames(LabelledVideo video) {
         List<VisFile.Video> parts = entries.get(video.index());
         PartNames names = new PartNames(parts);
-        return names.current.isEmpty() ? FrameFiles.numbered(video) : new ComputedList<>(video.frames(), names::get);
+        return new ComputedList<>(
+                video.frames(),
+                names.current.isEmpty()
+                        ? frame -> video.name() + "/" + FrameSource.numbered(frame) + ".jpg"
+                        : names::get);
     }
 
     /** The names of the frames of a video, of which those of one part are in memory. */
@@ -117,8 +128,16 @@ final class VisDataset implements LabelledDataset {
     }
 
     @Override
-    public Optional<Path> picture(LabelledVideo video, int frame) {
-        return FrameFiles.find(pictures, frameNames(video).get(frame));
+    public Optional<Path> image(LabelledVideo video, int frame) {
+        String name = frameNames(video).get(frame);
+        try {
+            return images.flatMap(folder -> Location.of(folder).below(name))
+                    .flatMap(Location::path)
+                    .filter(Files::isRegularFile);
+        } catch (InvalidPathException e) {
+            // A name that no file of this system can have is that of no file.
+            return Optional.empty();
+        }
     }
 
     @Override

@@ -51,8 +51,8 @@ final class CocoExport extends JsonExport {
             export.noteIgnoredPixels();
             return export.toFile(coco::writeFile);
         }
-        return export.toImageFolder((pictures, folder) -> {
-            pictures.write(folder, "images/train/");
+        return export.toImageFolder((images, folder) -> {
+            images.write(folder, "images/train/");
             return coco.writeFile(folder, "annotations/instances_train.json");
         });
     }

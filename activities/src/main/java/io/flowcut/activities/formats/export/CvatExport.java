@@ -154,9 +154,9 @@ public final class CvatExport {
             begun = first ? mask.frame() : begun;
             if (first || last || (mask.frame() - begun) % every == 0) {
                 String points = points(loss.polygon(mask.mask()));
-                write(xml, mask.frame(), false, points);
+                write(xml, mask.frame(), /* outside= */ false, points);
                 if (last && mask.frame() + 1 < frames) {
-                    write(xml, mask.frame() + 1, true, points);
+                    write(xml, mask.frame() + 1, /* outside= */ true, points);
                 }
             }
         }

@@ -2,7 +2,7 @@ package io.flowcut.activities.formats.export;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -38,9 +38,9 @@ import javax.imageio.ImageWriteParam;
 import javax.imageio.ImageWriter;
 import javax.imageio.stream.MemoryCacheImageOutputStream;
 
-/** The frames of a dataset: pictures beside its labels or, of what {@code flowcut label} wrote, the videos that were labelled. */
+/** The frames of a dataset: images beside its labels or, of what {@code flowcut label} wrote, the videos that were labelled. */
 public final class DatasetImages {
-    /** Frames a second of a video that is a folder of pictures. */
+    /** Frames a second of a video that is a folder of images. */
     static final double PER_SECOND = VideoIndex.USUAL_RATE;
 
     private static final float QUALITY = 0.93f;
@@ -53,7 +53,7 @@ public final class DatasetImages {
     public DatasetImages(LabelledDataset dataset, Path folder, Storage storage) {
         this.dataset = dataset;
         this.storage = storage;
-        if (DatasetOpener.isLabels(folder)) {
+        if (DatasetFinder.isLabels(folder)) {
 
             String uri = Location.of(folder).uri();
             LabelRun.read(new LabelFiles(storage.files()), uri)
@@ -86,7 +86,7 @@ public final class DatasetImages {
     Frames open(LabelledVideo video) {
         SourceVideo source = sources.get(video.name());
         if (source == null) {
-            return frame -> opaque(FrameFiles.picture(dataset.picture(video, frame)
+            return frame -> opaque(FrameFiles.image(dataset.image(video, frame)
                     .orElseThrow(() -> FlowCutException.badInput(
                             video.name(), "the dataset has no images of its frames, which this format needs"))));
         }
@@ -144,29 +144,24 @@ public final class DatasetImages {
             SeenObjects seen = new SeenObjects(dataset, video);
             try (Frames frames = open(video)) {
                 for (int frame : dataset.labelledFrames(video)) {
-                    BufferedImage picture = seen.painted(frames.read(frame), frame);
+                    BufferedImage image = seen.painted(frames.read(frame), frame);
                     boolean png = names.get(frame).toLowerCase(Locale.ROOT).endsWith(".png");
-                    output.write(folder + names.get(frame), png ? ImageEncoder.png(picture) : jpeg(picture));
+                    output.write(folder + names.get(frame), png ? ImageEncoder.png(image) : jpeg(image));
                 }
             }
         }
     }
 
     /** A copy without transparency. */
-    static BufferedImage opaque(BufferedImage picture) {
-        BufferedImage copy = new BufferedImage(picture.getWidth(), picture.getHeight(), BufferedImage.TYPE_INT_RGB);
+    static BufferedImage opaque(BufferedImage image) {
+        BufferedImage copy = new BufferedImage(image.getWidth(), image.getHeight(), BufferedImage.TYPE_INT_RGB);
         Graphics2D graphics = copy.createGraphics();
-        graphics.drawImage(picture, 0, 0, null);
+        graphics.drawImage(image, 0, 0, null);
         graphics.dispose();
         return copy;
     }
 
-    /** The name of a frame without folder and ending. */
-    static String stem(String file) {
-        return file.substring(file.lastIndexOf('/') + 1).replaceFirst("(?<=.)\\.[^.]*$", "");
-    }
-
-    static byte[] jpeg(BufferedImage picture) {
+    static byte[] jpeg(BufferedImage image) {
         ImageWriter writer = ImageIO.getImageWritersByFormatName("jpeg").next();
         ByteArrayOutputStream jpeg = new ByteArrayOutputStream();
         try (MemoryCacheImageOutputStream out = new MemoryCacheImageOutputStream(jpeg)) {
@@ -174,7 +169,7 @@ public final class DatasetImages {
             quality.setCompressionMode(ImageWriteParam.MODE_EXPLICIT);
             quality.setCompressionQuality(QUALITY);
             writer.setOutput(out);
-            writer.write(null, new IIOImage(picture, null, null), quality);
+            writer.write(null, new IIOImage(image, null, null), quality);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {

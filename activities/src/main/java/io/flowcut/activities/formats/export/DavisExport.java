@@ -5,6 +5,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -16,10 +17,8 @@ import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.output.SafeNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * DAVIS palette PNGs, {@code VIDEO/FRAME.png} for every labelled frame. Objects get the labels 1, 2 and so on by falling score
@@ -36,12 +35,7 @@ final class DavisExport {
     static long write(Export export) {
         LabelledDataset dataset = export.dataset();
         OutputFolder output = OutputFolder.ofExports(export.out());
-        Set<String> folders = new HashSet<>();
-        for (LabelledVideo video : dataset.videos()) {
-            if (!folders.add(video.fileName())) {
-                throw badInput(video.name(), "another video goes to the folder " + video.fileName() + " as well");
-            }
-        }
+        export.requireOwnNames("");
         long objects = 0;
         Map<Integer, String> classes = dataset.classNames();
         ObjectNode meta = Json.COMPACT.createObjectNode();
@@ -76,15 +70,15 @@ final class DavisExport {
         List<String> names = names(dataset, video);
         Rle ignored = dataset.coverage(video).ignored();
         for (int frame : dataset.labelledFrames(video)) {
-            byte[] picture = new PalettePng().encode(masks.paint(frame, ignored));
-            output.write(video.fileName() + "/" + names.get(frame) + ".png", picture);
+            byte[] image = PalettePng.encode(masks.paint(frame, ignored));
+            output.write(video.fileName() + "/" + names.get(frame) + ".png", image);
         }
     }
 
     /** Names of the frames without folder and ending, none alike. */
     private static List<String> names(LabelledDataset dataset, LabelledVideo video) {
         List<String> names = ComputedList.of(
-                dataset.frameNames(video), file -> SafeNames.require(DatasetImages.stem(file), video.name()));
+                dataset.frameNames(video), file -> SafeNames.require(Location.stemOfPath(file), video.name()));
         FrameNames.repeated(names).ifPresent(name -> {
             throw badInput(video.name(), "two frames are called " + name);
         });

@@ -4,6 +4,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -106,7 +107,7 @@ public final class DoubtfulTracks {
     }
 
     private static boolean isInside(TrackMask mask, LabelledVideo video) {
-        int[] box = mask.mask().boundingBox();
-        return box[0] > 1 && box[1] > 1 && box[0] + box[2] < video.width() - 1 && box[1] + box[3] < video.height() - 1;
+        Box box = mask.mask().box();
+        return box.left() > 1 && box.top() > 1 && box.right() < video.width() - 1 && box.bottom() < video.height() - 1;
     }
 }

@@ -31,20 +31,19 @@ public final class ExampleExport {
     private static final int MOST = 30;
 
     private final LabelledDataset dataset;
-    private final DatasetImages pictures;
+    private final DatasetImages images;
     private final Map<Integer, String> classes;
 
     private record View(LabelledVideo video, long track, int category, double score, TrackMask mask) {}
 
-    public ExampleExport(LabelledDataset dataset, DatasetImages pictures) {
+    public ExampleExport(LabelledDataset dataset, DatasetImages images) {
         this.dataset = dataset;
-        this.pictures = pictures;
+        this.images = images;
         classes = dataset.classNames();
     }
 
     static long write(Export export) {
-        return export.toImageFolder(
-                (pictures, folder) -> new ExampleExport(export.dataset(), pictures).writeBest(folder));
+        return export.toImageFolder((images, folder) -> new ExampleExport(export.dataset(), images).writeBest(folder));
     }
 
     /** Writes {@code CLASS/VIDEO_TRACK.png} for the best tracks of each class; returns how many. */
@@ -109,7 +108,7 @@ public final class ExampleExport {
                 .sorted(Comparator.comparingInt(view -> view.mask().frame()))
                 .collect(Collectors.groupingBy(View::video, LinkedHashMap::new, Collectors.toList()))
                 .forEach((video, ofVideo) -> {
-                    try (DatasetImages.Frames frames = pictures.open(video)) {
+                    try (DatasetImages.Frames frames = images.open(video)) {
                         for (View view : ofVideo) {
                             cropped.accept(
                                     view,

@@ -1,5 +1,7 @@
 package io.flowcut.activities.formats.export;
 
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
@@ -12,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 
@@ -78,6 +82,16 @@ public final class Export {
         return writer.applyAsLong(OutputFolder.around(out), out.getFileName().toString());
     }
 
+    /** Refuses videos whose files or folders, with this ending, would have one name. */
+    void requireOwnNames(String ending) {
+        Set<String> files = new HashSet<>();
+        for (LabelledVideo video : dataset.videos()) {
+            if (!files.add(video.fileName())) {
+                throw badInput(video.name(), "another video goes to " + video.fileName() + ending + " as well");
+            }
+        }
+    }
+
     /** One video goes to the file that was named, several to a folder of that name. */
     long toFileForEachVideo(String ending, VideoWriter writer) {
         List<LabelledVideo> videos = dataset.videos();
@@ -97,18 +111,18 @@ public final class Export {
 
     /** The target is an empty folder, since images of an earlier export would pass for a part of this one. */
     long toImageFolder(ToLongBiFunction<DatasetImages, OutputFolder> writer) {
-        return images.with(pictures -> {
+        return images.with(opened -> {
             String[] earlier = out.toFile().list();
             if (earlier != null && earlier.length > 0) {
                 throw new FlowCutException(
                         ErrorType.CONFIG, "--out: " + target + " holds files already; name another folder");
             }
             try {
-                return writer.applyAsLong(pictures, OutputFolder.ofExports(out));
+                return writer.applyAsLong(opened, OutputFolder.ofExports(out));
             } catch (RuntimeException e) {
                 // The same command would refuse what this one has left, as after a full disk.
                 if (Files.isDirectory(out)) {
-                    DiskFiles files = new DiskFiles(false);
+                    DiskFiles files = DiskFiles.FAST;
                     files.list(Location.of(out), left -> files.deleteAll(left.location()));
                 }
                 throw e;

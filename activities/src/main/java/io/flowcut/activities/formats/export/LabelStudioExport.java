@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
@@ -32,7 +33,7 @@ import java.util.stream.Collectors;
 /**
  * Tasks for Label Studio with predictions in them. Its template for video has boxes and no masks, that for images has masks and no
  * tracks; so there are both: video.json with a task for each video, and images.json with one for each frame, beside them the templates
- * video.xml and images.xml, and the pictures. Tasks name these as files below the folder that this one lies in.
+ * video.xml and images.xml, and the images. Tasks name these as files below the folder that this one lies in.
  */
 final class LabelStudioExport {
     private static final String MODEL = "FlowCut";
@@ -40,20 +41,20 @@ final class LabelStudioExport {
 
     private final LabelledDataset dataset;
     private final Map<Integer, String> classes;
-    private final DatasetImages pictures;
+    private final DatasetImages images;
     private final OutputFolder output;
     private final String root;
 
-    private LabelStudioExport(Export export, DatasetImages pictures, OutputFolder output) {
+    private LabelStudioExport(Export export, DatasetImages images, OutputFolder output) {
         dataset = export.dataset();
         classes = dataset.categoryNames();
-        this.pictures = pictures;
+        this.images = images;
         this.output = output;
         root = "/data/local-files/?d=" + encoded(export.out().getFileName().toString()) + "/";
     }
 
     static long write(Export export) {
-        return export.toImageFolder((pictures, folder) -> new LabelStudioExport(export, pictures, folder).writeAll());
+        return export.toImageFolder((images, folder) -> new LabelStudioExport(export, images, folder).writeAll());
     }
 
     private static String encoded(String name) {
@@ -65,15 +66,15 @@ final class LabelStudioExport {
         try (FileSystem.Draft videoTasks = output.stage("video.json");
                 FileSystem.Draft imageTasks = output.stage("images.json")) {
             try (JsonGenerator videos = Json.COMPACT.createGenerator(videoTasks.stream());
-                    JsonGenerator images = Json.COMPACT.createGenerator(imageTasks.stream())) {
+                    JsonGenerator frames = Json.COMPACT.createGenerator(imageTasks.stream())) {
                 videos.writeStartArray();
-                images.writeStartArray();
+                frames.writeStartArray();
                 for (LabelledVideo video : dataset.videos()) {
                     objects += writeVideo(videos, video);
-                    writeImages(images, video);
+                    writeImages(frames, video);
                 }
                 videos.writeEndArray();
-                images.writeEndArray();
+                frames.writeEndArray();
             }
             videoTasks.commit();
             imageTasks.commit();
@@ -147,14 +148,14 @@ final class LabelStudioExport {
         List<String> names = dataset.frameNames(video);
         try (WorkFolder work = new WorkFolder()) {
             Path mp4 = work.path().resolve("video.mp4");
-            try (DatasetImages.Frames frames = pictures.open(video);
+            try (DatasetImages.Frames frames = images.open(video);
                     Mp4Writer writer = new Mp4Writer(
                             mp4, video.width(), video.height(), DatasetImages.PER_SECOND, frames.pixelAspect())) {
                 for (int frame : dataset.labelledFrames(video)) {
-                    BufferedImage picture = seen.painted(frames.read(frame), frame);
-                    writer.add(picture);
-                    String file = DatasetImages.stem(names.get(frame)) + ".jpg";
-                    output.write("images/" + name + "/" + file, DatasetImages.jpeg(picture));
+                    BufferedImage image = seen.painted(frames.read(frame), frame);
+                    writer.add(image);
+                    String file = Location.stemOfPath(names.get(frame)) + ".jpg";
+                    output.write("images/" + name + "/" + file, DatasetImages.jpeg(image));
                     ArrayNode result = NODES.arrayNode();
                     for (SeenObject object : seen.in(frame)) {
                         mask(result.addObject(), object, video);
@@ -195,7 +196,7 @@ final class LabelStudioExport {
     }
 
     /**
-     * A mask as Label Studio's brush keeps it: a picture with four equal bytes a pixel, packed by rle-pack of thi.ng/umbrella. After the
+     * A mask as Label Studio's brush keeps it: an image with four equal bytes a pixel, packed by rle-pack of thi.ng/umbrella. After the
      * header come runs: a bit 1, the number of the size of the length, the length less 1, and the value.
      */
     private static final class Brush {

@@ -1,7 +1,5 @@
 package io.flowcut.activities.formats.export;
 
-import static io.flowcut.workflows.error.FlowCutException.badInput;
-
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
@@ -13,11 +11,9 @@ import io.flowcut.workflows.video.Box;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -44,19 +40,23 @@ public final class MotExport {
     private static final long IGNORE_ID = 10_000;
 
     private final Export export;
+    private final Rows rows;
     private final LabelledDataset dataset;
     private final Map<Integer, String> categories;
     private final List<String> names;
     private final SortedSet<Integer> used = new TreeSet<>();
     private boolean belowOne;
 
-    private interface Lines {
-        String of(MotExport export, int frame, List<SeenObject> objects, @Nullable Rle ignored);
+    private enum Rows {
+        TRACKER_BOXES,
+        GROUND_TRUTH_BOXES,
+        MASKS
     }
 
-    private MotExport(Export export, List<String> names) {
+    private MotExport(Export export, Rows rows) {
         this.export = export;
-        this.names = names;
+        this.rows = rows;
+        names = rows == Rows.MASKS ? motsNames(classNames(export)) : classNames(export);
         dataset = export.dataset();
         categories = dataset.categoryNames();
     }
@@ -66,8 +66,8 @@ public final class MotExport {
         if (export.out().endsWith(TRUTH)) {
             return writeGroundTruth(export);
         }
-        MotExport mot = new MotExport(export, classNames(export));
-        long objects = mot.write((self, frame, seen, ignored) -> self.boxes(frame, seen, false));
+        MotExport mot = new MotExport(export, Rows.TRACKER_BOXES);
+        long objects = mot.write();
         if (mot.belowOne) {
             export.notes()
                     .add(
@@ -79,9 +79,8 @@ public final class MotExport {
 
     /** {@code frame,id,left,top,width,height,1,class,1} in a sequence folder for each video, or in the one file that was named. */
     static long writeGroundTruth(Export export) {
-        MotExport mot = new MotExport(export, classNames(export));
-        Lines lines = (self, frame, seen, ignored) -> self.boxes(frame, seen, true);
-        long objects = export.out().toString().endsWith(ENDING) ? mot.write(lines) : mot.writeSequences(lines);
+        MotExport mot = new MotExport(export, Rows.GROUND_TRUTH_BOXES);
+        long objects = export.out().toString().endsWith(ENDING) ? mot.write() : mot.writeSequences();
         if (mot.dataset.videos().stream()
                 .anyMatch(video -> mot.dataset.coverage(video).frames().count() < video.frames())) {
             export.notes()
@@ -103,7 +102,7 @@ public final class MotExport {
 
     /** {@code frame id class height width counts}; crowds and the pixels that were not looked at are the ignore region. */
     static long writeMasks(Export export) {
-        return new MotExport(export, motsNames(classNames(export))).write(MotExport::masks);
+        return new MotExport(export, Rows.MASKS).write();
     }
 
     private static List<String> classNames(Export export) {
@@ -138,21 +137,21 @@ public final class MotExport {
         return name;
     }
 
-    private long write(Lines lines) {
-        requireOwnNames(ENDING);
-        long objects = export.toFileForEachVideo(ENDING, (video, folder, file) -> write(lines, video, folder, file));
+    private long write() {
+        export.requireOwnNames(ENDING);
+        long objects = export.toFileForEachVideo(ENDING, (video, folder, file) -> write(video, folder, file));
         writeNames();
         return objects;
     }
 
     /** The layout that TrackEval and Datumaro read. Without labels.txt, readers would take all objects for pedestrians. */
-    private long writeSequences(Lines lines) {
-        requireOwnNames("");
+    private long writeSequences() {
+        export.requireOwnNames("");
         OutputFolder folder = OutputFolder.ofExports(export.out());
         long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
             String name = video.fileName();
-            objects += write(lines, video, folder, name + "/gt/" + TRUTH);
+            objects += write(video, folder, name + "/gt/" + TRUTH);
             folder.write(name + "/gt/labels.txt", lines(names));
             folder.write(
                     name + "/seqinfo.ini",
@@ -175,16 +174,7 @@ public final class MotExport {
         return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    private void requireOwnNames(String ending) {
-        Set<String> files = new HashSet<>();
-        for (LabelledVideo video : dataset.videos()) {
-            if (!files.add(video.fileName())) {
-                throw badInput(video.name(), "another video goes to " + video.fileName() + ending + " as well");
-            }
-        }
-    }
-
-    private long write(Lines lines, LabelledVideo video, OutputFolder folder, String file) {
+    private long write(LabelledVideo video, OutputFolder folder, String file) {
         SeenObjects seen = new SeenObjects(dataset, video);
         Rle ignored = dataset.coverage(video).ignored();
         folder.write(file, out -> {
@@ -193,7 +183,8 @@ public final class MotExport {
                         .sorted(Comparator.comparingLong(
                                 object -> object.track().id()))
                         .toList();
-                out.write(lines.of(this, frame + 1, inFrame, ignored).getBytes(StandardCharsets.US_ASCII));
+                String lines = rows == Rows.MASKS ? masks(frame + 1, inFrame, ignored) : boxes(frame + 1, inFrame);
+                out.write(lines.getBytes(StandardCharsets.US_ASCII));
             }
         });
         return seen.count();
@@ -222,7 +213,8 @@ public final class MotExport {
         return number;
     }
 
-    private String boxes(int frame, List<SeenObject> objects, boolean truth) {
+    private String boxes(int frame, List<SeenObject> objects) {
+        boolean truth = rows == Rows.GROUND_TRUTH_BOXES;
         StringBuilder lines = new StringBuilder();
         for (SeenObject object : objects) {
             Box box = object.mask().box();
@@ -263,9 +255,9 @@ public final class MotExport {
             }
         }
         if (unseen != null) {
-            ignored.add(written.isEmpty() ? unseen : unseen.without(Rle.merge(written, false)));
+            ignored.add(unseen.without(written));
         }
-        return ignored.isEmpty() ? lines.toString() : lines + line(frame, ignoreId, IGNORE, Rle.merge(ignored, false));
+        return ignored.isEmpty() ? lines.toString() : lines + line(frame, ignoreId, IGNORE, Rle.union(ignored));
     }
 
     private static String line(int frame, long id, int category, Rle mask) {

@@ -14,19 +14,19 @@ import org.bytedeco.javacv.FrameRecorder;
 
 /** Writes an MP4 file that any browser plays: H.264, whose sides are even; an odd one loses a pixel. */
 final class Mp4Writer implements AutoCloseable {
-    /** A sharp picture of moderate size. */
+    /** A sharp image of moderate size. */
     private static final double BITS_PER_PIXEL = 0.2;
 
     private final Path file;
     private final FFmpegFrameRecorder recorder;
-    private final BufferedImage picture;
+    private final BufferedImage image;
 
     Mp4Writer(Path file, int width, int height, double framesPerSecond, double pixelAspect) {
         NativeLibraries.loadVideo();
         avutil.av_log_set_level(avutil.AV_LOG_QUIET);
         this.file = file;
-        picture = new BufferedImage(width / 2 * 2, height / 2 * 2, BufferedImage.TYPE_3BYTE_BGR);
-        recorder = new FFmpegFrameRecorder(file.toFile(), picture.getWidth(), picture.getHeight());
+        image = new BufferedImage(width / 2 * 2, height / 2 * 2, BufferedImage.TYPE_3BYTE_BGR);
+        recorder = new FFmpegFrameRecorder(file.toFile(), image.getWidth(), image.getHeight());
         recorder.setFormat("mp4");
         recorder.setVideoCodec(avcodec.AV_CODEC_ID_H264);
         recorder.setPixelFormat(avutil.AV_PIX_FMT_YUV420P);
@@ -54,17 +54,17 @@ final class Mp4Writer implements AutoCloseable {
     }
 
     void add(BufferedImage frame) {
-        Graphics2D graphics = picture.createGraphics();
+        Graphics2D graphics = image.createGraphics();
         graphics.drawImage(frame, 0, 0, null);
         graphics.dispose();
-        byte[] pixels = ((DataBufferByte) picture.getRaster().getDataBuffer()).getData();
+        byte[] pixels = ((DataBufferByte) image.getRaster().getDataBuffer()).getData();
         try {
             recorder.recordImage(
-                    picture.getWidth(),
-                    picture.getHeight(),
+                    image.getWidth(),
+                    image.getHeight(),
                     org.bytedeco.javacv.Frame.DEPTH_UBYTE,
                     3,
-                    3 * picture.getWidth(),
+                    3 * image.getWidth(),
                     avutil.AV_PIX_FMT_BGR24,
                     ByteBuffer.wrap(pixels));
         } catch (FrameRecorder.Exception e) {

@@ -30,7 +30,7 @@ final class SeenObjects {
     /** Large ones are first, so that they hide no others. */
     List<SeenObject> in(int frame) {
         return masks.at(frame).stream()
-                .map(seen -> new SeenObject(seen.track(), seen.mask().mask()))
+                .map(seen -> new SeenObject(seen.track(), seen.pixels()))
                 .filter(object -> object.mask().area() > 0)
                 .sorted(Comparator.comparingLong(
                                 (SeenObject object) -> object.mask().area())
@@ -44,9 +44,7 @@ final class SeenObjects {
         if (unseen == null) {
             return image;
         }
-        for (SeenObject object : in(frame)) {
-            unseen = unseen.without(object.mask());
-        }
+        unseen = unseen.without(in(frame).stream().map(SeenObject::mask).toList());
         BufferedImage copy = DatasetImages.opaque(image);
         unseen.forEachPixel(pixel -> copy.setRGB(pixel % copy.getWidth(), pixel / copy.getWidth(), GREY));
         return copy;

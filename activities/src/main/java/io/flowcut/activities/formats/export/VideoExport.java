@@ -18,12 +18,12 @@ final class VideoExport {
 
     static long write(Export export) {
         return export.images()
-                .with(pictures -> export.toFileForEachVideo(
-                        ".mp4", (video, folder, file) -> write(export.dataset(), pictures, video, folder, file)));
+                .with(images -> export.toFileForEachVideo(
+                        ".mp4", (video, folder, file) -> write(export.dataset(), images, video, folder, file)));
     }
 
     private static long write(
-            LabelledDataset dataset, DatasetImages pictures, LabelledVideo video, OutputFolder output, String file) {
+            LabelledDataset dataset, DatasetImages images, LabelledVideo video, OutputFolder output, String file) {
         SeenObjects seen = new SeenObjects(dataset, video);
         Map<Integer, String> classes = dataset.classNames();
         try (WorkFolder work = new WorkFolder()) {
@@ -31,7 +31,7 @@ final class VideoExport {
             int[] labelled = dataset.labelledFrames(video);
             double share =
                     labelled.length < 2 ? 1 : (labelled.length - 1.0) / (labelled[labelled.length - 1] - labelled[0]);
-            try (DatasetImages.Frames frames = pictures.open(video);
+            try (DatasetImages.Frames frames = images.open(video);
                     Mp4Writer writer = new Mp4Writer(
                             mp4, video.width(), video.height(), share * frames.perSecond(), frames.pixelAspect())) {
                 for (int frame : labelled) {

@@ -2,6 +2,7 @@ package io.flowcut.activities.formats.export;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -33,13 +34,13 @@ final class YoloExport {
 
     private final LabelledDataset dataset;
     private final Function<Rle, double[]> shape;
-    private final DatasetImages pictures;
+    private final DatasetImages images;
     private final OutputFolder output;
 
-    private YoloExport(Export export, Function<Rle, double[]> shape, DatasetImages pictures, OutputFolder output) {
+    private YoloExport(Export export, Function<Rle, double[]> shape, DatasetImages images, OutputFolder output) {
         dataset = export.dataset();
         this.shape = shape;
-        this.pictures = pictures;
+        this.images = images;
         this.output = output;
     }
 
@@ -49,7 +50,7 @@ final class YoloExport {
 
     /** @param shape gives the numbers of a mask in pixels, x and y in turn */
     private static long write(Export export, Function<Rle, double[]> shape) {
-        return export.toImageFolder((pictures, folder) -> new YoloExport(export, shape, pictures, folder).writeAll());
+        return export.toImageFolder((images, folder) -> new YoloExport(export, shape, images, folder).writeAll());
     }
 
     static long writeBoxes(Export export) {
@@ -107,7 +108,7 @@ final class YoloExport {
     /** A digest of three frames; that of the file would miss a copy in another container, or with other tags. */
     private String content(LabelledVideo video) {
         Sha256 digest = new Sha256();
-        try (DatasetImages.Frames frames = pictures.open(video)) {
+        try (DatasetImages.Frames frames = images.open(video)) {
             for (int frame : List.of(0, video.frames() / 2, video.frames() - 1)) {
                 digest.bytes(DatasetImages.jpeg(frames.read(frame)));
             }
@@ -119,9 +120,9 @@ final class YoloExport {
         SeenObjects seen = new SeenObjects(dataset, video);
         String prefix = video.name().replace('/', '_') + "_";
         List<String> files = dataset.frameNames(video);
-        try (DatasetImages.Frames frames = pictures.open(video)) {
+        try (DatasetImages.Frames frames = images.open(video)) {
             for (int frame : dataset.labelledFrames(video)) {
-                String name = SafeNames.require(prefix + DatasetImages.stem(files.get(frame)), video.name());
+                String name = SafeNames.require(prefix + Location.stemOfPath(files.get(frame)), video.name());
                 // Videos may take each other's names, such as "a" with its frame "b_1", and "a_b" with "1".
                 if (output.has("labels/train/" + name + ".txt") || output.has("labels/val/" + name + ".txt")) {
                     throw badInput(video.name(), "another frame is called " + name + " as well");

@@ -199,7 +199,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
      * @param length number of frames of the video; the frames of the track's masks lie below
      */
     public void annotation(long videoId, int length, Track track) throws IOException {
-        annotation(videoId, new FrameRange(0, length), track, false);
+        annotation(videoId, new FrameRange(0, length), track, /* checked= */ false);
     }
 
     /**
@@ -212,7 +212,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
         int category = Objects.requireNonNull(categoryIds.get(track.className()), track.className());
         TrackClass named = track.named();
         Rle first = track.masks().get(0).mask();
-        LabelledTrack labelled = new LabelledTrack(track.id(), category, track.score(), false, track.masks());
+        LabelledTrack labelled = new LabelledTrack(track.id(), category, track.score(), track.masks());
         annotation(
                 videoId,
                 part,

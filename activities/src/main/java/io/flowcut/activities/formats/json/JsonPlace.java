@@ -59,6 +59,11 @@ public record JsonPlace(String source, String path, JsonNode value) {
         throw problem("must be a finite number");
     }
 
+    /** The finite numbers of the list that must be here. */
+    public double[] numbers() {
+        return elements().stream().mapToDouble(JsonPlace::finite).toArray();
+    }
+
     /** Yes or no, as true and false or as 1 and 0. */
     public boolean flag() {
         return value.isBoolean() ? value.asBoolean() : whole(0, 1) == 1;

@@ -55,8 +55,7 @@ public final class Segmentations {
     }
 
     private static double[] corners(JsonPlace polygon) {
-        double[] corners =
-                polygon.elements().stream().mapToDouble(JsonPlace::finite).toArray();
+        double[] corners = polygon.numbers();
         if (corners.length < 6 || corners.length % 2 != 0) {
             throw polygon.problem("a polygon needs x and y of at least 3 corners, not " + corners.length + " numbers");
         }

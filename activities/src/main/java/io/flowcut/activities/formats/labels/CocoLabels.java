@@ -213,7 +213,7 @@ final class CocoLabels implements LabelReader {
         List<double[]> polygons = mask.value().isEmpty() || mask.value().isObject()
                 ? List.of()
                 : mask.elements().stream()
-                        .map(CocoLabels::numbers)
+                        .map(JsonPlace::numbers)
                         .filter(Shape::isPolygon)
                         .toList();
         return polygons.isEmpty() ? Optional.empty() : Optional.of(Shape.ofPolygons(polygons));
@@ -224,7 +224,7 @@ final class CocoLabels implements LabelReader {
         if (box.value().isEmpty() || annotation.value().path("segmentation").isObject()) {
             return Optional.empty();
         }
-        double[] at = numbers(box);
+        double[] at = box.numbers();
         if (at.length != 4 || at[2] < 0 || at[3] < 0) {
             throw box.problem("expected left, top, width and height");
         }
@@ -234,16 +234,12 @@ final class CocoLabels implements LabelReader {
     /** @param visibility the least: 1 for all that are labelled, and 2 for those that are not occluded */
     private static Optional<Shape> keypoints(JsonPlace annotation, int visibility) {
         JsonPlace keypoints = annotation.get("keypoints");
-        double[] all = keypoints.value().isEmpty() ? new double[0] : numbers(keypoints);
+        double[] all = keypoints.value().isEmpty() ? new double[0] : keypoints.numbers();
         double[] points = IntStream.range(0, all.length / 3)
                 .filter(i -> all[3 * i + 2] >= visibility)
                 .mapToObj(i -> Arrays.stream(all, 3 * i, 3 * i + 2))
                 .flatMapToDouble(point -> point)
                 .toArray();
         return points.length == 0 ? Optional.empty() : Optional.of(Shape.of(Shape.Kind.POINTS, points));
-    }
-
-    private static double[] numbers(JsonPlace list) {
-        return list.elements().stream().mapToDouble(JsonPlace::finite).toArray();
     }
 }

@@ -44,6 +44,11 @@ record CvatElement(Path file, XMLStreamReader xml) {
         throw broken(what + ": \"" + text + "\" is not a whole number");
     }
 
+    /** The number of the group that a track or a shape is in; 0 for none. */
+    int group() {
+        return find("group_id").isPresent() ? whole("group_id") : 0;
+    }
+
     double coordinate(String attribute) {
         return coordinates(text(attribute), ";")[0];
     }

@@ -125,10 +125,10 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
             }
 
             if (section.equals("track") && open.size() == 2) {
-                int group = element.find("group_id").isPresent() ? element.whole("group_id") : 0;
+
                 boolean uploaded =
                         element.find("source").filter(UPLOADED::contains).isPresent();
-                track = new CvatTrack(element.text("label"), group, uploaded, new TreeMap<>());
+                track = new CvatTrack(element.text("label"), element.group(), uploaded, new TreeMap<>());
                 isUnread = false;
                 meta.add(track, element);
             }

@@ -24,10 +24,10 @@ final class CvatLabels implements LabelReader {
         this.file = file;
         List<CvatTask.CvatTrack> last = new ArrayList<>();
         CvatFile.walk(file.path(), meta, (open, element) -> {
-            groups = Math.max(groups, group(element));
+            groups = Math.max(groups, element.group());
             if (open.size() == 2 && element.name().equals("track")) {
                 hasTracks = true;
-                last.add(0, new CvatTask.CvatTrack("", 0, false, new TreeMap<>()));
+                last.add(0, new CvatTask.CvatTrack("", 0, /* uploaded= */ false, new TreeMap<>()));
                 meta.add(last.get(0), element);
             } else if (open.size() == 3
                     && open.get(1).equals("track")
@@ -37,10 +37,6 @@ final class CvatLabels implements LabelReader {
             }
         });
         meta.tasks();
-    }
-
-    private static int group(CvatElement element) {
-        return element.find("group_id").isPresent() ? element.whole("group_id") : 0;
     }
 
     @Override
@@ -112,9 +108,9 @@ final class CvatLabels implements LabelReader {
         public void accept(CvatElement element) {
             Optional<Label> label =
                     shape(element, image, sink).map(shape -> new Label(image, null, category(element), shape));
-            if (label.isPresent() && group(element) > 0) {
+            if (label.isPresent() && element.group() > 0) {
                 grouped.merge(
-                        List.of(group(element), element.find("label")),
+                        List.of(element.group(), element.find("label")),
                         label.get(),
                         (one, other) -> new Label(
                                 image, null, one.category(), one.shape().with(other.shape())));
@@ -147,7 +143,7 @@ final class CvatLabels implements LabelReader {
             this.sink = sink;
             Label.Image task = meta.video(track);
             video = new Label.Image(file.name() + "/" + task.name(), task.frame(), task.width(), task.height());
-            identity = group(track) > 0 ? group(track) : groups + 1L + track.whole("id");
+            identity = track.group() > 0 ? track.group() : groups + 1L + track.whole("id");
             category = category(track);
         }
 

@@ -1,5 +1,6 @@
 package io.flowcut.activities.formats.labels;
 
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.track.VideoTracks;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +24,6 @@ public record CvatTask(
         int width,
         int height,
         List<CvatTrack> tracks) {
-    /** A copy of a video has its shape but for the rounding of its sides, which encoders do to as many as 16 pixels. */
-    private static final double SAME_SHAPE = 0.04;
-
-    /** No copy of a video is larger. */
-    private static final long MOST_PIXELS = 1L << 27;
 
     /**
      * A track.
@@ -58,8 +54,8 @@ public record CvatTask(
     /** Whether its frames are those of a video, or a smaller or larger copy of them. */
     public boolean hasShapeOf(VideoTracks video) {
         return width == 0
-                || ((long) width * height <= MOST_PIXELS
-                        && Math.abs((double) height * video.width() / width / video.height() - 1) <= SAME_SHAPE);
+                || ((long) width * height <= FrameSize.MOST_PIXELS
+                        && new FrameSize(width, height).hasShapeOf(video.width(), video.height()));
     }
 
     /** The task in the pixels of a video whose shape it has. */

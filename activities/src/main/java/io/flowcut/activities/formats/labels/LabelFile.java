@@ -27,7 +27,7 @@ public interface LabelFile {
 
     /** As it was listed; only in S3 does that have a time and a stamp. */
     default FileSystem.Entry entry() {
-        return new FileSystem.Entry(location(), false, size(), Instant.EPOCH, "");
+        return new FileSystem.Entry(location(), /* folder= */ false, size(), Instant.EPOCH, "");
     }
 
     /** All of a small file. */

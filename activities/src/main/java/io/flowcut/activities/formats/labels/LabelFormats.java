@@ -199,7 +199,7 @@ final class LabelFormats {
         }
         if (!sample.isEmpty()) {
             boolean mot = options.allows(LabelFormat.MOT) == options.allows(LabelFormat.YOLO)
-                    ? 2 * sample.stream().filter(MotLayout::fits).count() > sample.size()
+                    ? 2 * sample.stream().filter(MotColumns::fits).count() > sample.size()
                     : options.allows(LabelFormat.MOT);
             labels.forEach(file -> add(mot ? LabelFormat.MOT : LabelFormat.YOLO, file));
         }

@@ -93,7 +93,7 @@ final class LabelImages {
     private Map<String, LabelFile> images(Location folder) {
         Map<String, LabelFile> images = new HashMap<>();
         files.in(folder).forEach((name, file) -> {
-            if (FrameFiles.isPicture(name)) {
+            if (FrameFiles.isImage(name)) {
                 images.put(name, file);
                 images.merge(Location.stem(name), file, BinaryOperator.minBy(Comparator.comparing(LabelFile::name)));
             }

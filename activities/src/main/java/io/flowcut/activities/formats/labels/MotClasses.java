@@ -16,14 +16,20 @@ import org.jspecify.annotations.Nullable;
  * @param clause says how that was decided
  */
 record MotClasses(List<String> names, int first, boolean listed, String clause) {
-    private static final List<String> MOTS = List.of("car", "pedestrian");
-    private static final MotClasses NONE = new MotClasses(List.of(), 1, false, "");
 
     /** The lists of CVAT and FlowCut, whose text counts classes from 1. Those of detectors count from 0. */
     private static final Set<String> FROM_ONE = Set.of("labels.txt", "classes.names");
 
-    private static List<String> usual(MotLayout layout) {
-        return layout.hasMasks() ? MOTS : MotLabels.CLASSES;
+    static MotClasses ofList(List<String> names, int first, String clause) {
+        return new MotClasses(names, first, /* listed= */ true, clause);
+    }
+
+    private static MotClasses unlisted(List<String> names, int first, String clause) {
+        return new MotClasses(names, first, /* listed= */ false, clause);
+    }
+
+    private static List<String> usual(MotColumns layout) {
+        return layout.hasMasks() ? MotLabels.MOTS_CLASSES : MotLabels.CLASSES;
     }
 
     /**
@@ -32,17 +38,15 @@ record MotClasses(List<String> names, int first, boolean listed, String clause) 
      * @throws FlowCutException of type BadInput where a list may count from 0 or from 1
      */
     static MotClasses decide(
-            MotLayout layout, LabelFile file, Optional<LabelClasses> list, boolean benchmark, ReadOptions options) {
+            MotColumns layout, LabelFile file, Optional<LabelClasses> list, boolean benchmark, ReadOptions options) {
         SortedSet<Integer> used = layout.classNumbers();
         boolean chosen = options.has(Variant.MOTCHALLENGE);
         if (used.isEmpty()) {
-            return list.map(one -> new MotClasses(one.names(), 1, true, "no classes"))
-                    .orElse(NONE);
+            return list.map(one -> ofList(one.names(), 1, "no classes")).orElse(unlisted(List.of(), 1, ""));
         }
         if (list.isPresent() && !chosen) {
             int first = given(options).orElseGet(() -> first(layout, file, list.get(), options));
-            return new MotClasses(
-                    list.get().names(), first, true, "classes of " + list.get().fileName() + ", from " + first);
+            return ofList(list.get().names(), first, "classes of " + list.get().fileName() + ", from " + first);
         }
         List<String> wanted = options.classes();
         // One name for one number needs no count.
@@ -54,14 +58,14 @@ record MotClasses(List<String> names, int first, boolean listed, String clause) 
         boolean known = used.first() > 0 && used.last() <= usual.size() && usual.containsAll(wanted);
         boolean covered = used.last() < first + wanted.size();
         if (chosen || (known && (benchmark || layout.hasMasks() || !(wanted.isEmpty() || covered)))) {
-            return new MotClasses(usual, 1, false, "classes of " + (layout.hasMasks() ? "MOTS" : "MOTChallenge"));
+            return unlisted(usual, 1, "classes of " + (layout.hasMasks() ? "MOTS" : "MOTChallenge"));
         }
         if (!wanted.isEmpty()) {
-            return new MotClasses(wanted, first, true, "classes of --classes, from " + first);
+            return ofList(wanted, first, "classes of --classes, from " + first);
         }
         String clause = "no class list, which --classes or " + options.choosing(Variant.MOTCHALLENGE) + " gives";
         // Most tools write the same number for all objects.
-        return new MotClasses(List.of(), used.size() == 1 ? Integer.MAX_VALUE : 0, false, clause);
+        return unlisted(List.of(), used.size() == 1 ? Integer.MAX_VALUE : 0, clause);
     }
 
     private static Optional<Integer> given(ReadOptions options) {
@@ -70,7 +74,7 @@ record MotClasses(List<String> names, int first, boolean listed, String clause) 
                 : options.has(Variant.CLASSES_FROM_1) ? Optional.of(1) : Optional.empty();
     }
 
-    private static int first(MotLayout layout, LabelFile file, LabelClasses list, ReadOptions options) {
+    private static int first(MotColumns layout, LabelFile file, LabelClasses list, ReadOptions options) {
         SortedSet<Integer> used = layout.classNumbers();
         // VisDrone's class 0 is "ignored regions", and some of its lists have that.
         if (used.first() == 0 || list.names().get(0).matches("(?i)ignored[ _-]regions?")) {

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * MOTChallenge and MOTS text: a file for each video, with a row for each object in each frame; see {@link MotLayout}. Pixels count from 1.
+ * MOTChallenge and MOTS text: a file for each video, with a row for each object in each frame; see {@link MotColumns}. Pixels count from 1.
  */
 public final class MotLabels implements LabelReader {
     /** The classes of MOT16 and later, from 1. */
@@ -35,14 +35,17 @@ public final class MotLabels implements LabelReader {
             "reflection",
             "crowd");
 
+    /** The classes of MOTS, from 1. */
+    public static final List<String> MOTS_CLASSES = List.of("car", "pedestrian");
+
     private static final Pattern BENCHMARK = Pattern.compile("\\bMOTS?\\d\\d-\\d\\d");
 
     private final List<LabelFile> files;
     private final Function<LabelFile, String> info;
-    private final MotLayout layout;
+    private final MotColumns layout;
     private final MotClasses classes;
 
-    private MotLabels(List<LabelFile> files, Function<LabelFile, String> info, MotLayout layout, MotClasses classes) {
+    private MotLabels(List<LabelFile> files, Function<LabelFile, String> info, MotColumns layout, MotClasses classes) {
         this.files = files;
         this.info = info;
         this.layout = layout;
@@ -56,7 +59,7 @@ public final class MotLabels implements LabelReader {
             Optional<LabelClasses> list,
             ReadOptions options,
             StepProgress progress) {
-        MotLayout layout = new MotLayout(files, progress);
+        MotColumns layout = new MotColumns(files, progress);
         LabelFile file = files.get(0);
         String sequence = info.apply(file);
         // Datasets of animals and dancers have a seqinfo.ini too, and the class 1 throughout.
@@ -82,7 +85,7 @@ public final class MotLabels implements LabelReader {
                     .normalize();
             return Files.isRegularFile(path) ? LabelFile.of(path, "").text() : "";
         };
-        new MotLabels(files, info, new MotLayout(files, any -> {}), new MotClasses(classes, 1, true, ""))
+        new MotLabels(files, info, new MotColumns(files, any -> {}), MotClasses.ofList(classes, 1, ""))
                 .read((file, label) -> labels.accept(label));
     }
 
@@ -122,7 +125,7 @@ public final class MotLabels implements LabelReader {
                 if (layout.isIgnored(row)) {
                     sink.leaveOut(layout.hasMasks() ? "ignore regions" : "rows flagged as ignored");
                 }
-                sink.accept(file, MotLayout.hasMask(row) ? mask(file.name(), row) : box(video, row));
+                sink.accept(file, MotColumns.hasMask(row) ? mask(file.name(), row) : box(video, row));
             });
         }
     }

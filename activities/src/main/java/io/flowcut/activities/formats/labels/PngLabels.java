@@ -115,9 +115,8 @@ final class PngLabels implements LabelReader {
 
     @Override
     public void read(LabelSink sink) {
-        PalettePng png = new PalettePng();
         for (LabelFile file : files) {
-            LabelMap map = png.decode(file.bytes(), file.toString());
+            LabelMap map = PalettePng.decode(file.bytes(), file.toString());
             Label.Image image = Label.Image.named(file.name(), map.width(), map.height());
             JsonNode objects =
                     meta.path("videos").path(file.location().parent().name()).path("objects");

@@ -86,7 +86,7 @@ public record Shape(
         if (sized != null) {
             int width = sized.width();
             int height = sized.height();
-            return of(Rle.merge(List.of(pixels(width, height), other.pixels(width, height)), false));
+            return of(pixels(width, height).or(other.pixels(width, height)));
         }
         Shape both = new Shape(
                 kind, Stream.concat(points.stream(), other.points.stream()).toList(), null);
@@ -138,7 +138,7 @@ public record Shape(
         int columns = Math.min(width - left, Math.max(box[2] > 0 ? 1 : 0, pixel(box[2], width) - left));
         int rows = Math.min(height - top, Math.max(box[3] > 0 ? 1 : 0, pixel(box[3], height) - top));
         return columns == 0 || rows == 0
-                ? Rle.full(width, height).inverted()
+                ? Rle.empty(width, height)
                 : Rle.full(columns, rows).placed(left, top, width, height);
     }
 

@@ -28,11 +28,11 @@ record XmlNode(LabelFile file, int line, String name, StringBuilder content, Lis
 
     /** The name of the first element of a file of any size. */
     static String rootName(LabelFile file) {
-        return parse(file, true).name;
+        return parse(file, /* rootAlone= */ true).name;
     }
 
     static XmlNode read(LabelFile file) {
-        return parse(file, false);
+        return parse(file, /* rootAlone= */ false);
     }
 
     private static XmlNode parse(LabelFile file, boolean rootAlone) {

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** YOLO: a text file for each image, with a row for each object. It has the class, and a shape in normalised coordinates; see {@link YoloLayout}. */
+/** YOLO: a text file for each image, with a row for each object. It has the class, and a shape in normalised coordinates; see {@link YoloColumns}. */
 final class YoloLabels implements LabelReader {
     /** Normalised coordinates may reach a little beyond the edge. */
     private static final double LARGEST = 2;
 
     private final List<LabelFile> files;
     private final ReadOptions options;
-    private final YoloLayout layout;
+    private final YoloColumns layout;
     private final List<String> classes;
 
     /** By their numbers; empty where nothing names them. */
@@ -28,7 +28,7 @@ final class YoloLabels implements LabelReader {
     YoloLabels(List<LabelFile> files, Optional<LabelClasses> list, ReadOptions options, StepProgress progress) {
         this.files = files;
         this.options = options;
-        layout = new YoloLayout(files, list.map(one -> one.file().text()).orElse(""), options, progress);
+        layout = new YoloColumns(files, list.map(one -> one.file().text()).orElse(""), options, progress);
         classes = list.map(LabelClasses::names).orElse(options.classes());
         source = list.map(LabelClasses::fileName).orElse("the list");
         // A list may skip numbers. One that counts from 1 while the labels do not is taken in its order.

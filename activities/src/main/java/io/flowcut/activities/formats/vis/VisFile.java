@@ -113,7 +113,7 @@ public final class VisFile {
      * @throws FlowCutException of type BadInput with the JSON path when anything but the masks is malformed
      */
     public static VisFile open(Path path) {
-        VisFile opened = new VisFile(path, false);
+        VisFile opened = new VisFile(path, /* results= */ false);
         if (opened.scan()) {
             throw badInput(path.toString(), "one list, where an object with videos and annotations was expected");
         }
@@ -135,7 +135,7 @@ public final class VisFile {
      * @throws FlowCutException of type BadInput with the JSON path when anything but the masks is malformed
      */
     public static VisFile openResults(Path path, VisFile truth) {
-        VisFile opened = new VisFile(path, true);
+        VisFile opened = new VisFile(path, /* results= */ true);
         boolean list = opened.scan();
         if (!list) {
             opened.renumber(truth);

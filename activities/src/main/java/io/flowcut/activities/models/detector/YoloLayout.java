@@ -5,6 +5,7 @@ import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.objects.Suppression;
 import java.awt.geom.Rectangle2D;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,15 +165,10 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
 
     /** Greedy non-maximum suppression within each class. */
     private static List<Detection> suppress(List<Detection> sorted, double overlap) {
-        List<Detection> kept = new ArrayList<>();
-        for (Detection one : sorted) {
-            if (kept.size() < MOST
-                    && kept.stream()
-                            .noneMatch(better -> better.category() == one.category() && better.iou(one) > overlap)) {
-                kept.add(one);
-            }
-        }
-        return kept;
+        return Suppression.greedy(
+                        sorted, (better, one) -> better.category() == one.category() && better.iou(one) > overlap)
+                .limit(MOST)
+                .toList();
     }
 
     private static Tensor transposed(Tensor table) {

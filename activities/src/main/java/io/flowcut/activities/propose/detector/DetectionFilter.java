@@ -4,7 +4,7 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
-import io.flowcut.workflows.video.Box;
+import io.flowcut.activities.objects.Suppression;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,20 +50,20 @@ public record DetectionFilter(Map<String, String> classes, double minScore) {
 
     /** @param detections the best first */
     List<FrameObject> process(List<FrameObject> detections) {
-        List<FrameObject> kept = new ArrayList<>();
-        List<Box> boxes = new ArrayList<>();
+        List<FrameObject> wanted = new ArrayList<>();
         for (FrameObject one : detections) {
             String name = classes.get(Objects.requireNonNull(one.category()));
             double score = 1 / (1 + Math.exp((logOdds(minScore) - logOdds(one.score())) / TEMPERATURE));
-            Box box = one.mask().box();
-            if (name != null
-                    && score >= WEAKEST
-                    && (!one.boxOnly() || boxes.stream().noneMatch(other -> other.iou(box) > SAME_BOX))) {
-                kept.add(new FrameObject(one.mask(), one.boxOnly(), score, one.colours(), null, name, null));
-                boxes.add(box);
+
+            if (name != null && score >= WEAKEST) {
+                wanted.add(new FrameObject(one.mask(), one.boxOnly(), score, one.colours(), null, name, null));
             }
         }
-        return kept;
+        return Suppression.greedy(
+                        wanted,
+                        (better, one) -> one.boxOnly()
+                                && better.mask().box().iou(one.mask().box()) > SAME_BOX)
+                .toList();
     }
 
     private static double logOdds(double score) {

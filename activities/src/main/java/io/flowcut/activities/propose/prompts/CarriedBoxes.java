@@ -40,7 +40,7 @@ final class CarriedBoxes {
         this.motions = motions;
         keyFrames = schedule.keyFrames();
         coming = schedule.legs().stream()
-                .filter(leg -> leg.way() != Schedule.Way.FOLLOW)
+                .filter(leg -> leg.method() != Schedule.Method.FOLLOW)
                 .sorted(Comparator.comparingInt(Schedule.Leg::first))
                 .collect(Collectors.toCollection(ArrayDeque::new));
     }
@@ -62,7 +62,7 @@ final class CarriedBoxes {
     }
 
     private void carry(Schedule.Leg leg, IntFunction<FrameObject> promptAt) {
-        boolean between = leg.way() == Schedule.Way.INTERPOLATE;
+        boolean between = leg.method() == Schedule.Method.INTERPOLATE;
         List<Motion> motion = motion(leg.first(), leg.end() + (between ? 1 : 0));
         FrameObject object = promptAt.apply(leg.from());
         int width = object.mask().width();

@@ -4,7 +4,6 @@ import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
@@ -86,7 +85,7 @@ final class FollowedMasks {
     double process(StepProgress progress) {
         double seconds = 0;
         int[] followed = IntStream.range(0, schedule.legs().size())
-                .filter(i -> leg(i).way() == Schedule.Way.FOLLOW)
+                .filter(i -> leg(i).method() == Schedule.Method.FOLLOW)
                 .toArray();
         for (boolean forward : new boolean[] {true, false}) {
             for (int i = 0; i < parts.size(); i++) {
@@ -228,7 +227,7 @@ final class FollowedMasks {
                 width,
                 height,
                 objects.entrySet().stream()
-                        .map(one -> one.getValue().with(new Identity(0, one.getKey(), true), null, null))
+                        .map(one -> one.getValue().with(new Identity(0, one.getKey(), /* whole= */ true), null, null))
                         .toList());
     }
 
@@ -246,8 +245,7 @@ final class FollowedMasks {
 
     private RgbImage image(FrameSource source, int frame, Runnable alive) {
         alive.run();
-        RgbImage image = source.read(frame);
-        return image.width() == width ? image : new RgbImage(width, height, PlaneFilter.pixels(image, width, height));
+        return source.read(frame).resized(width, height);
     }
 
     /** Is asked for all frames in order, after {@link #process}. */

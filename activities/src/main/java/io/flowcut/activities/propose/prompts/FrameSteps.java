@@ -1,7 +1,6 @@
 package io.flowcut.activities.propose.prompts;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.labels.Label;
@@ -70,8 +69,7 @@ final class FrameSteps {
             return Optional.empty();
         }
         Location place = Location.of(video.uri());
-        boolean folder =
-                storage.files().stat(place).filter(FileSystem.Entry::folder).isPresent();
+        boolean folder = storage.files().isFolder(place);
         if (folder && (!sampled || hasFrame(place, last))) {
             return Optional.empty();
         }

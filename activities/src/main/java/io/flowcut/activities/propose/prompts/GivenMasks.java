@@ -61,9 +61,8 @@ public final class GivenMasks {
                 Optional<MasksByFrame.Seen<Track>> own = others.stream()
                         .filter(seen -> given.id() > 0
                                 ? seen.track().id() == given.id()
-                                : Rle.intersection(seen.mask().mask(), mask) > 0)
-                        .max(Comparator.comparingDouble(
-                                seen -> seen.mask().mask().iou(mask)));
+                                : Rle.intersection(seen.pixels(), mask) > 0)
+                        .max(Comparator.comparingDouble(seen -> seen.pixels().iou(mask)));
                 own.ifPresent(others::remove);
                 int id = given.id() > 0
                         ? given.id()
@@ -76,18 +75,15 @@ public final class GivenMasks {
                 exact.add(mask);
             }
         }
-        Optional<Rle> taken = exact.isEmpty() ? Optional.empty() : Optional.of(Rle.merge(exact, false));
+
         for (MasksByFrame.Seen<Track> seen : others) {
-            Rle mask = seen.mask().mask();
+            Rle mask = seen.pixels();
             TrackClass named = seen.track().named();
             // The class of a prompt is no guess of a model, so it has no score.
             sheet.add(
                     seen.track().id(),
                     named == null ? null : new TrackClass(named.name(), null),
-                    new TrackMask(
-                            frame,
-                            taken.map(mask::without).orElse(mask),
-                            seen.mask().score()));
+                    new TrackMask(frame, mask.without(exact), seen.mask().score()));
         }
     }
 }

@@ -146,7 +146,7 @@ final class LabelNames {
                 int video = i;
                 progress.finished(0);
                 Location folder = Location.of(videos.get(i).uri());
-                if (files.stat(folder).filter(FileSystem.Entry::folder).isPresent()) {
+                if (files.isFolder(folder)) {
                     files.list(folder, frame -> {
                         String name = plain(frame.location().name());
                         // A bare number tells nothing of its video.

@@ -4,13 +4,13 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.SpillFile;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.DetectorClasses;
 import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.activities.formats.labels.LabelSet;
+import io.flowcut.activities.formats.labels.LabelSpill;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.formats.labels.ReadOptions;
 import io.flowcut.activities.formats.labels.Shape;
@@ -82,7 +82,7 @@ public final class PromptReader {
                 videos.stream().map(video -> Location.of(video.uri()).names()).collect(Collectors.toSet());
         Map<String, VideoSource> prompted = new HashMap<>();
         byPath.forEach((path, some) -> {
-            try (SpillFile spill = new SpillFile(storage.artifacts().spills())) {
+            try (LabelSpill spill = new LabelSpill(storage.artifacts())) {
                 Location place = Location.of(path);
                 LabelSet.with(
                                 storage,
@@ -104,7 +104,7 @@ public final class PromptReader {
         return summaries;
     }
 
-    private List<VideoSource> read(Location place, LabelSet labels, List<VideoSource> videos, SpillFile spill) {
+    private List<VideoSource> read(Location place, LabelSet labels, List<VideoSource> videos, LabelSpill spill) {
         Map<List<Integer>, VideoLabels> fitting = byVideo(place, labels, videos, spill);
         Map<String, String> classes = classes(place, labels, fitting.values());
         // A number 0 anywhere shows how all videos are counted, and Roboflow counts its samples from 0.
@@ -147,7 +147,7 @@ public final class PromptReader {
 
     /** The labels that have objects, by the places of their videos in the list. */
     private Map<List<Integer>, VideoLabels> byVideo(
-            Location place, LabelSet labels, List<VideoSource> videos, SpillFile spill) {
+            Location place, LabelSet labels, List<VideoSource> videos, LabelSpill spill) {
         LabelNames names = new LabelNames(storage.files(), videos, progress);
         Map<List<Integer>, VideoLabels> fitting = new LinkedHashMap<>();
         Map<String, VideoLabels> others = new TreeMap<>();
@@ -228,7 +228,7 @@ public final class PromptReader {
         StepProgress written = progress.tally("labels stored");
         Set<Label.Image> labelled = new HashSet<>();
         try (JsonLines lines = new JsonLines(store)) {
-            given.forEach(label -> {
+            given.labels().forEach(label -> {
                 Label.Image named = label.image();
                 Label.Image image = frames.map(frame -> new Label.Image(
                                 "", frame.applyAsInt(FrameNumbers.number(named)), named.width(), named.height()))

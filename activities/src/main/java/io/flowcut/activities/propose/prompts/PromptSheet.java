@@ -2,7 +2,6 @@ package io.flowcut.activities.propose.prompts;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.labels.Shape;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.output.ContactSheet;
 import io.flowcut.activities.output.Lettering;
@@ -72,7 +71,7 @@ public final class PromptSheet {
         double scale = Math.min((double) WIDTH / video.width(), (double) HEIGHT / video.height());
         int width = Math.max(1, (int) (scale * video.width()));
         int height = Math.max(1, (int) (scale * video.height()));
-        BufferedImage image = new RgbImage(width, height, PlaneFilter.pixels(frame, width, height)).buffered();
+        BufferedImage image = frame.resized(width, height).buffered();
         List<VideoPrompts.Given> objects =
                 all.stream().filter(object -> object.pixels().area() > 0).toList();
         MaskOverlay masks = new MaskOverlay(image);

@@ -191,7 +191,8 @@ final class SampledFrames implements AutoCloseable {
     private byte[] image(int number) {
         LabelFile file = Objects.requireNonNull(images.get(number));
         progress.finished(0);
-        return small(new ImageDecoder().decode(file.toString(), file.bytes(), new ImageReading(true, 0, 0), 4 * WIDTH));
+        return small(new ImageDecoder()
+                .decode(file.toString(), file.bytes(), new ImageReading(/* upright= */ true, 0, 0), 4 * WIDTH));
     }
 
     /** In grey, and stretched, as Roboflow stretches its images. */

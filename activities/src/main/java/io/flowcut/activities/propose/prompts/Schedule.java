@@ -42,7 +42,7 @@ final class Schedule {
     private final Map<Identity, End> open = new LinkedHashMap<>();
 
     /** How an object gets through the frames of a leg. */
-    enum Way {
+    enum Method {
         /** Its box goes towards its prompt in the frame after the last one. */
         INTERPOLATE,
         CARRY,
@@ -54,7 +54,7 @@ final class Schedule {
      *
      * @param last before {@code from} for a leg back in time; the same for points that only need their mask
      */
-    record Leg(Identity identity, int from, int last, Way way) {
+    record Leg(Identity identity, int from, int last, Method method) {
         int first() {
             return Math.min(from, last);
         }
@@ -131,11 +131,11 @@ final class Schedule {
 
     private void join(End before, End after) {
         if (isCarried(before, after.frame()) && !after.points()) {
-            add(before, after.frame() - 1, Way.INTERPOLATE);
+            add(before, after.frame() - 1, Method.INTERPOLATE);
         } else {
             int middle = (before.frame() + after.frame()) / 2;
-            add(before, middle, Way.FOLLOW);
-            add(after, middle + 1, Way.FOLLOW);
+            add(before, middle, Method.FOLLOW);
+            add(after, middle + 1, Method.FOLLOW);
         }
     }
 
@@ -149,23 +149,23 @@ final class Schedule {
     /** Flow cannot tell when an object is gone, and SAM can. So each has its own last frame. */
     private void leave(End end, int carriedTo, int followedTo) {
         boolean carried = isCarried(end, followedTo) && prompts.frames().size() > 1;
-        add(end, carried ? carriedTo : followedTo, carried ? Way.CARRY : Way.FOLLOW);
+        add(end, carried ? carriedTo : followedTo, carried ? Method.CARRY : Method.FOLLOW);
     }
 
     private boolean isCarried(End end, int frame) {
         return !end.followed() && Math.abs(seconds.applyAsDouble(frame) - seconds.applyAsDouble(end.frame())) <= NEAR;
     }
 
-    private void add(End end, int last, Way way) {
+    private void add(End end, int last, Method method) {
         if (last != end.frame() || end.points()) {
-            legs.add(new Leg(end.identity(), end.frame(), last, way));
+            legs.add(new Leg(end.identity(), end.frame(), last, method));
         }
     }
 
     /** Evenly between the frames with labels and the ends of the shots. */
     private void spreadKeyFrames() {
         BitSet followed = new BitSet();
-        legs.stream().filter(leg -> leg.way() == Way.FOLLOW).forEach(leg -> followed.set(leg.first(), leg.end()));
+        legs.stream().filter(leg -> leg.method() == Method.FOLLOW).forEach(leg -> followed.set(leg.first(), leg.end()));
         int[] fixed = keyFrames.stream().toArray();
         for (int i = 1; i < fixed.length; i++) {
             int length = fixed[i] - fixed[i - 1];

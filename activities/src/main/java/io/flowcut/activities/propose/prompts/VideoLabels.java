@@ -1,23 +1,20 @@
 package io.flowcut.activities.propose.prompts;
 
-import io.flowcut.activities.base.storage.Json;
-import io.flowcut.activities.base.storage.SpillFile;
 import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.activities.formats.labels.LabelFile;
+import io.flowcut.activities.formats.labels.LabelSpill;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
-import java.util.stream.LongStream;
 
 /** The labels of one video while the files are read. They lie in a temporary file. */
 final class VideoLabels {
-    private final SpillFile spill;
-    private final LongStream.Builder offsets = LongStream.builder();
+    private final List<Label> labels;
     private final Set<String> classes = new TreeSet<>();
 
     /** The full name of each image, by the name of its frame. */
@@ -34,8 +31,8 @@ final class VideoLabels {
     /** An image, and the file that labels it. */
     record Source(LabelFile file, Label.Image image) {}
 
-    VideoLabels(SpillFile spill) {
-        this.spill = spill;
+    VideoLabels(LabelSpill spill) {
+        labels = spill.newList();
     }
 
     void add(LabelFile file, Label label) {
@@ -56,12 +53,12 @@ final class VideoLabels {
                 images.putIfAbsent(number, new Source(file, image));
             }
         }
-        offsets.add(spill.append(Json.bytes(new Label(stored, label.identity(), label.category(), label.shape()))));
+        labels.add(new Label(stored, label.identity(), label.category(), label.shape()));
     }
 
-    /** In the order in which they were added, with images that are named without folders and endings. To be called once. */
-    void forEach(Consumer<Label> labels) {
-        offsets.build().forEachOrdered(offset -> labels.accept(VideoPrompts.decode(spill.read(offset))));
+    /** In the order in which they were added, with images that are named without folders and endings.  */
+    List<Label> labels() {
+        return labels;
     }
 
     long objects() {

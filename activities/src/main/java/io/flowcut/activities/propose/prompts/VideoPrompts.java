@@ -2,18 +2,17 @@ package io.flowcut.activities.propose.prompts;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.JsonLines;
-import io.flowcut.activities.base.storage.SpillFile;
 import io.flowcut.activities.formats.labels.Label;
+import io.flowcut.activities.formats.labels.LabelSpill;
 import io.flowcut.activities.formats.labels.Shape;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The labels of a video in its own frames and pixels. They lie in a temporary file, so that they may be larger than memory. */
 public final class VideoPrompts implements AutoCloseable {
-    /** A resized copy has the shape of its video but for the rounding of its sides. */
-    private static final double SAME_SHAPE = 0.04;
 
     /** Share of the objects that may lie wholly outside the frame before the labels are taken for those of a larger copy. */
     private static final double MOST_OUTSIDE = 0.1;
@@ -42,8 +39,8 @@ public final class VideoPrompts implements AutoCloseable {
     private final String file;
     private final VideoInfo video;
     private final StoredPrompts prompts;
-    private final SpillFile spill;
-    private final NavigableMap<Integer, List<Long>> frames = new TreeMap<>();
+    private final LabelSpill spill;
+    private final NavigableMap<Integer, List<Label>> frames = new TreeMap<>();
 
     /** The ids of the tracks by the identities of the labels. */
     private final Map<Long, Integer> ids = new HashMap<>();
@@ -72,7 +69,7 @@ public final class VideoPrompts implements AutoCloseable {
         PromptsConfig.Labels labels = video.source().prompts().orElseThrow();
         file = "prompts " + labels.file();
         prompts = StoredPrompts.read(store, labels);
-        spill = new SpillFile(store.spills());
+        spill = new LabelSpill(store);
         FrameNumbers numbers = new FrameNumbers(file, prompts, video.frames(), VideoIndex.fileNames(video, store));
         StepProgress read = progress.tally("labels read");
         forEach(store, read, label -> numbers.note(label.image()));
@@ -103,11 +100,10 @@ public final class VideoPrompts implements AutoCloseable {
             if (label.shape().kind() == Shape.Kind.NONE) {
                 return;
             }
-            List<Long> offsets = frames.computeIfAbsent(frame, none -> new ArrayList<>());
+            List<Label> ofFrame = frames.computeIfAbsent(frame, none -> spill.newList());
             if (label.shape().kind() != Shape.Kind.IGNORED) {
                 Shape shape = inPixels(label);
-                offsets.add(
-                        spill.append(Json.bytes(new Label(label.image(), label.identity(), label.category(), shape))));
+                ofFrame.add(new Label(label.image(), label.identity(), label.category(), shape));
                 if (shape.showsObject()) {
                     outside.accept(
                             !shape.points().isEmpty()
@@ -174,8 +170,7 @@ public final class VideoPrompts implements AutoCloseable {
             height = Integer.parseInt(prompts.size().replaceFirst(".*x", ""));
         } else if (width == 0 || height == 0) {
             return label.shape();
-        } else if (!image.normalised()
-                && Math.abs((double) height * video.width() / width / video.height() - 1) > SAME_SHAPE) {
+        } else if (!image.normalised() && !new FrameSize(width, height).hasShapeOf(video.width(), video.height())) {
             throw FlowCutException.badInput(
                     file,
                     "drawn on images of " + width + "x" + height + ", which have another shape than the video's "
@@ -184,14 +179,6 @@ public final class VideoPrompts implements AutoCloseable {
                             + width + "x" + height);
         }
         return label.shape().scaled((double) video.width() / width, (double) video.height() / height);
-    }
-
-    static Label decode(byte[] json) {
-        try {
-            return Json.COMPACT.readValue(json, Label.class);
-        } catch (IOException e) {
-            throw new IllegalStateException("a label that this process wrote cannot be read", e);
-        }
     }
 
     /** The frames that have labels, which may say that there is no object. */
@@ -223,8 +210,7 @@ public final class VideoPrompts implements AutoCloseable {
     List<Given> at(int frame) {
         List<Given> all = new ArrayList<>();
         Map<Integer, Given> identified = new TreeMap<>();
-        for (long offset : frames.getOrDefault(frame, List.of())) {
-            Label label = decode(spill.read(offset));
+        for (Label label : frames.getOrDefault(frame, List.of())) {
             Shape shape = label.shape();
             Given one = new Given(
                     label.identity() == null ? 0 : Objects.requireNonNull(ids.get(label.identity())),
@@ -232,7 +218,7 @@ public final class VideoPrompts implements AutoCloseable {
                     shape.kind(),
                     shape.showsObject()
                             ? shape.pixels(video.width(), video.height())
-                            : Rle.full(video.width(), video.height()).inverted(),
+                            : Rle.empty(video.width(), video.height()),
                     shape.kind() == Shape.Kind.POINTS ? shape.points() : List.of());
             if (one.id() > 0) {
                 identified.merge(one.id(), one, VideoPrompts::joined);
@@ -253,7 +239,7 @@ public final class VideoPrompts implements AutoCloseable {
                 one.id(),
                 one.category(),
                 one.kind(),
-                Rle.merge(List.of(one.pixels(), other.pixels()), false),
+                one.pixels().or(other.pixels()),
                 Stream.concat(one.points().stream(), other.points().stream()).toList());
     }
 

@@ -86,7 +86,7 @@ final class ViewPrompts {
                     float x = (float) (some[i] - region.left()) / region.width();
                     float y = (float) (some[i + 1] - region.top()) / region.height();
                     if (x >= 0 && x <= 1 && y >= 0 && y <= 1) {
-                        points.add(new Click(x, y, true));
+                        points.add(new Click(x, y, /* on= */ true));
                     }
                 }
             }
@@ -97,7 +97,9 @@ final class ViewPrompts {
                             !exact,
                             exact ? 1 : own ? DetectionMasksStep.GIVEN_BOX : ROUGH_BOX,
                             ColourHistogram.NONE,
-                            given.id() > 0 ? Identity.given(given.id()) : new Identity(frame, all.size(), true),
+                            given.id() > 0
+                                    ? Identity.given(given.id())
+                                    : new Identity(frame, all.size(), /* whole= */ true),
                             given.category(),
                             null),
                     points));

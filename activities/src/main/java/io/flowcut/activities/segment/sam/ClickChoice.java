@@ -5,6 +5,7 @@ import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Suppression;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 /** Chooses among SAM's answers to the clicks in one frame. Not thread-safe. */
 final class ClickChoice {
     /** Points of a mask that is mended which join the clicks: each prompt has so many of them, the deepest first. */
-    private static final List<Integer> ANCHORS = List.of(1, 2, 4, 7);
+    private static final List<Integer> MASK_POINTS = List.of(1, 2, 4, 7);
 
     /** Share of a mask that one negative click takes away at most; a larger answer is the whole of it. */
     private static final double MOST_TAKEN = 0.85;
@@ -44,10 +45,19 @@ final class ClickChoice {
         }
     }
 
-    ClickChoice(Segmenter segmenter, Crops crops, int width, int height) {
+    ClickChoice(Segmenter segmenter, int width, int height) {
         this.segmenter = segmenter;
-        this.crops = crops;
+        crops = new Crops(width, height);
         whole = new Box(0, 0, width, height);
+    }
+
+    /** Follows the object of a mask that was chosen here. */
+    ObjectFollower follower(SamMask seed) {
+        return new ObjectFollower(segmenter, crops, seed);
+    }
+
+    Crops crops() {
+        return crops;
     }
 
     /** Lets SAM encode what the first click will need. */
@@ -63,13 +73,13 @@ final class ClickChoice {
      * @param choice 0 for the likeliest answer, then its alternatives in turn
      */
     Optional<SamMask> first(int frame, List<Click> clicks, List<Click> box, Optional<Rle> earlier, int choice) {
-        // A box says how large the object is, so it gets its closer look at once.
+        // A box says how large the object is, so it gets its own crop at once.
         Crop crop = crop(
                 frame,
                 earlier.map(Rle::box).or(() -> box.stream().map(this::pixel).reduce(Box::with)),
                 clicks,
                 box);
-        Optional<Rle> kept = earlier.map(mask -> kept(crop, within(crop, mask), clicks));
+        Optional<Rle> kept = earlier.map(mask -> kept(crop, crop.cut(mask, segmenter.logits()), clicks));
         List<Answer> answers = answers(crop, clicks, box, kept);
         return answers.isEmpty() ? Optional.empty() : mask(crop, answers.get(Math.floorMod(choice, answers.size())));
     }
@@ -79,16 +89,19 @@ final class ClickChoice {
         return !crops.showsWell(mask.crop(), mask.mask().box());
     }
 
-    /** The same object in a crop of its own, which SAM has to encode first. */
-    SamMask closer(SamMask rough, List<Click> clicks, List<Click> box) {
+    /** The same object in a crop of its own if its mask is rough. SAM has to encode that first. */
+    SamMask refined(SamMask rough, List<Click> clicks, List<Click> box) {
+        if (!isRough(rough)) {
+            return rough;
+        }
         Crop better = crop(rough.frame(), Optional.of(rough.mask().box()), clicks, box);
-        return answers(better, clicks, box, Optional.of(within(better, rough.mask()))).stream()
+        return answers(better, clicks, box, Optional.of(better.cut(rough.mask(), segmenter.logits()))).stream()
                 .findFirst()
                 .flatMap(answer -> mask(better, answer))
                 .orElse(rough);
     }
 
-    /** A mask that is known, as if SAM had drawn it. What the object is as a whole comes from SAM's answer that is most like it. */
+    /** A mask that is known, as if SAM had predicted it. What the object is as a whole comes from SAM's answer that is most like it. */
     SamMask given(int frame, Rle mask) {
         Crop crop = crops.of(frame, mask.box());
         Proposal alike = Collections.max(
@@ -98,18 +111,25 @@ final class ClickChoice {
         return crops.mask(crop, new Proposal(logits(mask, crop), 1, 1, alike.pointer()));
     }
 
+    /** The object that a box of the frame lies closely around. */
+    Optional<SamMask> ofBox(int frame, Box box) {
+        Crop crop = crops.of(frame, box);
+        return inBox(crop, box).stream()
+                .map(answer -> crops.mask(crop, answer))
+                .filter(SamMask::isSeen)
+                .max(Comparator.comparingDouble(
+                        mask -> mask.proposal().score() * mask.mask().box().iou(box)));
+    }
+
     /** What a box of the frame may mean. */
-    List<Proposal> inBox(Crop crop, Box box) {
+    private List<Proposal> inBox(Crop crop, Box box) {
         return segmenter.propose(crop, Prompt.box(box, crop.box(), 4 * segmenter.logits()));
     }
 
     /** From the share of each cell that a mask covers. A little less than half is enough, so that thin parts stay. */
     private float[] logits(Rle mask, Crop crop) {
         int side = segmenter.logits();
-        byte[] fine = Rle.encode(mask.decode().cut(crop.box()))
-                .resized(4 * side, 4 * side)
-                .decode()
-                .pixels();
+        byte[] fine = crop.cut(mask, 4 * side).decode().pixels();
         float[] logits = new float[side * side];
         for (int i = 0; i < fine.length; i++) {
             logits[i / (4 * side) / 4 * side + i % (4 * side) / 4] += fine[i] / 16f;
@@ -164,11 +184,6 @@ final class ClickChoice {
         return rest;
     }
 
-    /** A mask of the frame at the size of the logits of a crop. */
-    private Rle within(Crop crop, Rle mask) {
-        return Rle.encode(mask.decode().cut(crop.box())).resized(segmenter.logits(), segmenter.logits());
-    }
-
     /**
      * Answers that differ from each other, those that obey the clicks first.
      *
@@ -177,26 +192,22 @@ final class ClickChoice {
     private List<Answer> answers(Crop crop, List<Click> clicks, List<Click> box, Optional<Rle> like) {
         List<Point> corners = box.stream().map(corner -> point(crop, corner)).toList();
         List<Point> points = clicks.stream().map(click -> point(crop, click)).toList();
-        List<Point> anchors = like.map(ClickChoice::anchors).orElse(List.of());
+        List<Point> maskPoints = like.map(ClickChoice::maskPoints).orElse(List.of());
         ToDoubleFunction<Answer> weight = answer -> like.map(
                         mask -> answer.mask().iou(mask) * answer.proposal().score())
                 .orElseGet(() -> corners.isEmpty() ? wholeness(answer) : fit(answer, corners));
-        List<Answer> distinct = new ArrayList<>();
-        Stream.concat(Stream.of(0), ANCHORS.stream())
-                .map(count -> Stream.concat(anchors.stream().limit(count), points.stream())
+        List<Answer> bestFirst = Stream.concat(Stream.of(0), MASK_POINTS.stream())
+                .map(count -> Stream.concat(maskPoints.stream().limit(count), points.stream())
                         .toList())
                 .filter(prompt -> !corners.isEmpty() || prompt.stream().anyMatch(Point::on))
                 .distinct()
                 .flatMap(prompt -> ask(crop, prompt, corners, points))
                 .sorted(Comparator.comparingLong(Answer::missed)
                         .thenComparing(Comparator.comparingDouble(weight).reversed()))
-                .forEachOrdered(answer -> {
-                    if (distinct.size() < ALTERNATIVES
-                            && distinct.stream().allMatch(other -> other.mask().iou(answer.mask()) < ALIKE)) {
-                        distinct.add(answer);
-                    }
-                });
-        return distinct;
+                .toList();
+        return Suppression.greedy(bestFirst, (better, one) -> better.mask().iou(one.mask()) >= ALIKE)
+                .limit(ALTERNATIVES)
+                .toList();
     }
 
     /** People draw a box closely around the object. */
@@ -216,10 +227,10 @@ final class ClickChoice {
                         answer.proposal().presence() > 0 && answer.mask().area() > 0);
     }
 
-    private static List<Point> anchors(Rle mask) {
+    private static List<Point> maskPoints(Rle mask) {
         try (PlaneFilter filter = new PlaneFilter()) {
             return MaskPrompts.points(mask.decode(), filter).stream()
-                    .map(point -> new Point(point[0], point[1], true))
+                    .map(point -> new Point(point[0], point[1], /* on= */ true))
                     .toList();
         }
     }
@@ -239,8 +250,8 @@ final class ClickChoice {
         if (!corners.isEmpty()) {
             Point one = corners.get(0);
             Point other = corners.get(1);
-            points.add(new Point(Math.min(one.x(), other.x()), Math.min(one.y(), other.y()), true));
-            points.add(new Point(Math.max(one.x(), other.x()), Math.max(one.y(), other.y()), true));
+            points.add(new Point(Math.min(one.x(), other.x()), Math.min(one.y(), other.y()), /* on= */ true));
+            points.add(new Point(Math.max(one.x(), other.x()), Math.max(one.y(), other.y()), /* on= */ true));
         }
         float[] places = new float[2 * points.size()];
         int[] labels = new int[points.size()];

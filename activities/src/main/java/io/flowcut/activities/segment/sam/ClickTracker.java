@@ -17,7 +17,7 @@ public final class ClickTracker implements AutoCloseable {
 
     private final Model<Sam> model;
     private final ClickChoice choice;
-    private final ObjectSearch search;
+
     private final int width;
     private final int height;
 
@@ -40,7 +40,7 @@ public final class ClickTracker implements AutoCloseable {
 
     /**
      * @param soft what propagation should start from in place of the mask, if anything
-     * @param rough whether a closer look, which takes about a second, would give a finer mask
+     * @param rough whether a crop of its own, which takes about a second, would give a finer mask
      */
     public record Answer(Rle mask, Optional<SoftMask> soft, boolean rough) {}
 
@@ -60,10 +60,7 @@ public final class ClickTracker implements AutoCloseable {
         this.width = width;
         this.height = height;
         model = SamSegmenter.open(runtime, name);
-        Segmenter segmenter = new SamSegmenter(model, Sam::side, frames, KEPT_BYTES, () -> {});
-        Crops crops = new Crops(width, height);
-        choice = new ClickChoice(segmenter, crops, width, height);
-        search = new ObjectSearch(segmenter, crops);
+        choice = new ClickChoice(new SamSegmenter(model, Sam::side, frames, KEPT_BYTES, () -> {}), width, height);
     }
 
     /**
@@ -87,13 +84,13 @@ public final class ClickTracker implements AutoCloseable {
      */
     public Propagation propagate(Seen seed, Seen from, FrameRange range) {
         SamMask meant = known(seed);
-        return new Propagation(search, meant, from.frame() == seed.frame() ? meant : known(from), range);
+        return new Propagation(choice.follower(meant), from.frame() == seed.frame() ? meant : known(from), range);
     }
 
     private SamMask known(Seen seen) {
         return seen.soft()
                 .filter(soft -> soft.model().equals(model.identity()))
-                .map(soft -> soft.in(seen.frame(), search.crops()))
+                .map(soft -> soft.in(seen.frame(), choice.crops()))
                 .orElseGet(() -> choice.given(seen.frame(), seen.mask().resized(width, height)));
     }
 
@@ -105,8 +102,7 @@ public final class ClickTracker implements AutoCloseable {
             return Optional.empty();
         }
         return choice.first(clicks.frame(), clicks.points(), clicks.box(), earlier, clicks.choice())
-                .map(mask ->
-                        quick || !choice.isRough(mask) ? mask : choice.closer(mask, clicks.points(), clicks.box()));
+                .map(mask -> quick ? mask : choice.refined(mask, clicks.points(), clicks.box()));
     }
 
     @Override

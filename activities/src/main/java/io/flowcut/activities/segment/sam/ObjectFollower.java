@@ -4,27 +4,42 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Follows one object with SAM's memory from frame to frame, in either direction of time. Not thread-safe. */
+/**
+ * Follows one object with SAM's memory from frame to frame, in either direction of time. Tracks from motion, from prompts and from clicks all
+ * come from here. Not thread-safe.
+ */
 final class ObjectFollower {
+
     /** Frames in a row without the object, after which it is not looked for any more. */
     static final int PATIENCE = 12;
 
-    private final ObjectSearch search;
+    private final Segmenter segmenter;
+    private final Crops crops;
     private final SamMask seed;
     private SamMask recent;
     private int missed;
 
-    /**
-     * @param seed says which object is meant
-     * @param recent where it was seen last
-     * @param missed frames in which it was looked for since
-     */
-    ObjectFollower(ObjectSearch search, SamMask seed, SamMask recent, int missed) {
-        this.search = search;
+    /** @param seed says which object is meant */
+    ObjectFollower(Segmenter segmenter, Crops crops, SamMask seed) {
+        this.segmenter = segmenter;
+        this.crops = crops;
         this.seed = seed;
-        this.recent = recent;
-        this.missed = missed;
+        recent = seed;
+    }
+
+    /**
+     * A new follower of the same object.
+     *
+     * @param last where it was seen last
+     * @param missedSince frames in which it was looked for since
+     */
+    ObjectFollower from(SamMask last, int missedSince) {
+        ObjectFollower follower = new ObjectFollower(segmenter, crops, seed);
+        follower.recent = last;
+        follower.missed = missedSince;
+        return follower;
     }
 
     /** Where it is expected; empty while it is not seen. */
@@ -33,17 +48,38 @@ final class ObjectFollower {
     }
 
     /** Looks for it in the next frame, and takes what is found. */
-    SamMask next(int frame) {
-        SamMask found = look(frame);
+    SamMask next(int frame, Optional<Box> prompt) {
+        SamMask found = find(frame, prompt);
         take(Optional.of(found).filter(SamMask::isSeen));
         return found;
     }
 
-    SamMask look(int frame) {
-        Crop crop = expected()
-                .map(box -> search.crops().of(frame, box))
-                .orElseGet(() -> search.crops().whole(frame));
-        return search.find(crop, seed, List.of(recent));
+    /**
+     * Looks for it in a frame, and again in a better crop where it is not as it was expected.
+     *
+     * @param prompt where else it may be
+     */
+    SamMask find(int frame, Optional<Box> prompt) {
+        Crop crop = Stream.concat(expected().stream(), prompt.stream())
+                .reduce(Box::with)
+                .map(box -> crops.of(frame, box))
+                .orElseGet(() -> crops.whole(frame));
+        SamMask first = in(crop, List.of(recent));
+        if (first.isSeen() && crops.showsWell(crop, first.mask().box())) {
+            return first;
+        }
+        Crop better = first.isSeen() ? crops.of(frame, first.mask().box()) : crops.whole(frame);
+        SamMask second = better.equals(crop) ? first : in(better, List.of(recent));
+        return second.isSeen() ? second : first;
+    }
+
+    /**
+     * The object in one crop.
+     *
+     * @param near its masks in frames close by, the nearest first
+     */
+    SamMask in(Crop crop, List<SamMask> near) {
+        return crops.mask(crop, segmenter.follow(crop, seed, near));
     }
 
     /** @param found empty where it was not seen */
@@ -57,7 +93,8 @@ final class ObjectFollower {
         return recent.mask();
     }
 
-    boolean isLost() {
-        return missed >= PATIENCE;
+    /** Whether it was not seen in so many frames in a row. */
+    boolean isLostFor(int frames) {
+        return missed >= frames;
     }
 }

@@ -40,8 +40,6 @@ public final class PromptFollower implements AutoCloseable {
 
     private final Model<Sam> model;
 
-    private final Crops crops;
-    private final ObjectSearch search;
     private final ClickChoice clicks;
     private final Map<Integer, Followed> objects = new TreeMap<>();
 
@@ -75,15 +73,12 @@ public final class PromptFollower implements AutoCloseable {
     public PromptFollower(
             ModelRuntime runtime, String name, IntFunction<RgbImage> frames, int width, int height, Runnable alive) {
         model = SamSegmenter.open(runtime, name);
-        Segmenter segmenter = new SamSegmenter(model, Sam::fastSide, frames, KEPT_BYTES, alive);
-        crops = new Crops(width, height);
-        search = new ObjectSearch(segmenter, crops);
-        clicks = new ClickChoice(segmenter, crops, width, height);
+        clicks = new ClickChoice(new SamSegmenter(model, Sam::fastSide, frames, KEPT_BYTES, alive), width, height);
     }
 
     /** Prepares the crops for objects of one frame. */
     public void share(int frame, List<Box> boxes) {
-        crops.share(frame, boxes);
+        clicks.crops().share(frame, boxes);
     }
 
     /**
@@ -95,12 +90,9 @@ public final class PromptFollower implements AutoCloseable {
      */
     public Optional<FrameObject> begin(int number, Seed seed, FrameRange range, Optional<Seed> recent, int missed) {
         return mask(seed).map(first -> {
-            objects.put(
-                    number,
-                    new Followed(
-                            new ObjectFollower(
-                                    search, first, recent.flatMap(this::mask).orElse(first), missed),
-                            range));
+            ObjectFollower follower =
+                    clicks.follower(first).from(recent.flatMap(this::mask).orElse(first), missed);
+            objects.put(number, new Followed(follower, range));
             return object(first);
         });
     }
@@ -116,7 +108,7 @@ public final class PromptFollower implements AutoCloseable {
      * @return by frame, the objects that are seen in it, by their numbers
      */
     public Map<Integer, Map<Integer, FrameObject>> advance(int from, int to) {
-        objects.values().removeIf(object -> object.follower.isLost());
+        objects.values().removeIf(object -> object.follower.isLostFor(PATIENCE));
         Map<Followed, Rle> before = new HashMap<>();
         objects.values().forEach(object -> before.put(object, object.follower.recent()));
         Map<Integer, Map<Integer, Followed>> due =
@@ -136,7 +128,7 @@ public final class PromptFollower implements AutoCloseable {
     }
 
     private Map<Integer, FrameObject> look(int frame, Map<Integer, Followed> some) {
-        crops.share(
+        share(
                 frame,
                 some.values().stream()
                         .flatMap(object -> object.follower.expected().stream())
@@ -144,7 +136,7 @@ public final class PromptFollower implements AutoCloseable {
         Map<Integer, SamMask> found = new TreeMap<>();
         Map<Integer, Double> steady = new HashMap<>();
         some.forEach((number, object) -> {
-            SamMask mask = object.follower.look(frame);
+            SamMask mask = object.follower.find(frame, Optional.empty());
             found.put(number, mask);
             steady.put(
                     number,
@@ -188,18 +180,12 @@ public final class PromptFollower implements AutoCloseable {
         }
         if (!seed.points().isEmpty()) {
             return clicks.first(seed.frame(), seed.points(), List.of(), Optional.empty(), 0)
-                    .map(mask -> clicks.isRough(mask) ? clicks.closer(mask, seed.points(), List.of()) : mask);
+                    .map(mask -> clicks.refined(mask, seed.points(), List.of()));
         }
         if (!seed.object().boxOnly()) {
             return Optional.of(clicks.given(seed.frame(), seed.object().mask())).filter(SamMask::isSeen);
         }
-        Box box = seed.object().mask().box();
-        Crop crop = crops.of(seed.frame(), box);
-        return clicks.inBox(crop, box).stream()
-                .map(answer -> crops.mask(crop, answer))
-                .filter(SamMask::isSeen)
-                .max(Comparator.comparingDouble(
-                        mask -> mask.proposal().score() * mask.mask().box().iou(box)));
+        return clicks.ofBox(seed.frame(), seed.object().mask().box());
     }
 
     @Override

@@ -40,8 +40,9 @@ record PromptTrack(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMas
         masks.forEach((frame, mask) -> {
             long whole = whole(frame).orElseThrow().area();
             Rle rest = object.at(frame)
-                    .filter(drawn -> Rle.intersection(drawn.mask(), mask.mask()) > 0)
-                    .map(drawn -> Specks.opened(mask.mask().without(drawn.mask()), RIM * Math.sqrt((double) whole)))
+                    .filter(predicted -> Rle.intersection(predicted.mask(), mask.mask()) > 0)
+                    .map(predicted ->
+                            Specks.opened(mask.mask().without(predicted.mask()), RIM * Math.sqrt((double) whole)))
                     .orElse(mask.mask());
             if (rest.area() >= LEAST_LEFT * whole) {
                 left.put(frame, new TrackMask(frame, rest, mask.score()));

@@ -2,12 +2,11 @@ package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.FrameRange;
+import java.util.Optional;
 
 /** Carries a mask through a range of frames, one frame at a time: forwards to its end, then backwards to its start. Not thread-safe. */
 public final class Propagation {
 
-    private final ObjectSearch search;
-    private final SamMask seed;
     private final SamMask start;
     private final FrameRange range;
     private ObjectFollower follower;
@@ -17,16 +16,11 @@ public final class Propagation {
     /** @param mask empty where the object is not seen */
     public record Step(int frame, Rle mask) {}
 
-    /**
-     * @param seed says which object is meant
-     * @param start its mask in the frame at which this begins
-     */
-    Propagation(ObjectSearch search, SamMask seed, SamMask start, FrameRange range) {
-        this.search = search;
-        this.seed = seed;
+    /** @param start its mask in the frame at which this begins */
+    Propagation(ObjectFollower object, SamMask start, FrameRange range) {
         this.start = start;
         this.range = range;
-        follower = new ObjectFollower(search, seed, start, 0);
+        follower = object.from(start, 0);
         frame = start.frame();
     }
 
@@ -37,13 +31,13 @@ public final class Propagation {
 
     /** The next frame, while some remain; the first is that of the start. */
     public Step next() {
-        SamMask found = frame == start.frame() ? start : follower.next(frame);
+        SamMask found = frame == start.frame() ? start : follower.next(frame, Optional.empty());
         frame += direction;
-        if (direction > 0 && (frame == range.end() || follower.isLost())) {
+        if (direction > 0 && (frame == range.end() || follower.isLostFor(ObjectFollower.PATIENCE))) {
             direction = -1;
             frame = start.frame() - 1;
-            follower = new ObjectFollower(search, seed, start, 0);
-        } else if (follower.isLost()) {
+            follower = follower.from(start, 0);
+        } else if (follower.isLostFor(ObjectFollower.PATIENCE)) {
             frame = range.first() - 1;
         }
         return new Step(found.frame(), found.mask());

@@ -41,7 +41,7 @@ public final class SamRefiner implements AutoCloseable {
      */
     public List<List<FrameObject>> process(Shot shot, Runnable alive) {
         Segmenter segmenter =
-                new SamSegmenter(model, Sam::fastSide, shot.pictures()::get, SamSegmenter.KEPT_BYTES, alive);
+                new SamSegmenter(model, Sam::fastSide, shot.images()::get, SamSegmenter.KEPT_BYTES, alive);
         return new ShotMasks(shot, segmenter, flow).process();
     }
 

@@ -3,7 +3,6 @@ package io.flowcut.activities.segment.sam;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
@@ -48,7 +47,7 @@ public final class SamStep {
     private final int height;
     private final FrameObjectsCodec codec = new FrameObjectsCodec();
 
-    /** @param refined masks from the first frame of the stretch on, as are the tokens and the motion; all stay open */
+    /** @param refined masks from the first frame of the window on, as are the tokens and the motion; all stay open */
     public SamStep(
             VideoInfo video,
             FrameSource source,
@@ -68,23 +67,23 @@ public final class SamStep {
     }
 
     /**
-     * The key of the masks of a stretch.
+     * The key of the masks of a window.
      *
      * @param read keys of the shots of the video, and of the refined masks
      * @param network identity of the network
      */
-    public static StepKey key(List<StepKey> read, FrameRange stretch, String network) {
+    public static StepKey key(List<StepKey> read, FrameRange window, String network) {
         StepKey key =
-                StepKey.of("outline", VERSION).frames(stretch).input(network).input("tracks " + VideoMatching.VERSION);
+                StepKey.of("outline", VERSION).frames(window).input(network).input("tracks " + VideoMatching.VERSION);
         for (StepKey input : read) {
             key = key.input(input.hex());
         }
         return key;
     }
 
-    /** Memory that a stretch takes while it is in work. */
-    public static long bytes(VideoInfo video, FrameRange stretch) {
-        return KEPT_BYTES + 3L * stretch.size() * (long) Math.min(MOST_PIXELS, (double) video.width() * video.height());
+    /** Memory that a window takes while it is in work. */
+    public static long bytes(VideoInfo video, FrameRange window) {
+        return KEPT_BYTES + 3L * window.size() * (long) Math.min(MOST_PIXELS, (double) video.width() * video.height());
     }
 
     /**
@@ -93,28 +92,26 @@ public final class SamStep {
      * @param shots the first frame of each shot of the video
      * @param progress told the finished frames, also while their number stays
      */
-    public List<byte[]> process(FrameRange stretch, List<Integer> shots, SamRefiner outliner, IntConsumer progress) {
+    public List<byte[]> process(FrameRange window, List<Integer> shots, SamRefiner refiner, IntConsumer progress) {
         List<byte[]> records = new ArrayList<>();
-        while (records.size() < stretch.size()) {
-            int first = stretch.first() + records.size();
-            int end = shots.stream().filter(cut -> cut > first).reduce(stretch.end(), Math::min);
-            for (List<FrameObject> masks : outliner.process(read(first, end), () -> progress.accept(records.size()))) {
+        while (records.size() < window.size()) {
+            int first = window.first() + records.size();
+            int end = shots.stream().filter(cut -> cut > first).reduce(window.end(), Math::min);
+            for (List<FrameObject> masks : refiner.process(read(first, end), () -> progress.accept(records.size()))) {
                 records.add(
-                        codec.encode(resized(stretch.first() + records.size(), masks, video.width(), video.height())));
+                        codec.encode(resized(window.first() + records.size(), masks, video.width(), video.height())));
             }
         }
         return records;
     }
 
     private Shot read(int first, int end) {
-        List<RgbImage> pictures = new ArrayList<>();
+        List<RgbImage> images = new ArrayList<>();
         List<List<FrameObject>> masks = new ArrayList<>();
         TrackBuilder tracks = new TrackBuilder(MATCHING, rules, MaskSpill.temporary());
         Map<Integer, FrameTokens> withObjectness = new TreeMap<>();
         for (int frame = first; frame < end; frame++) {
-            RgbImage picture = source.read(frame);
-            boolean fits = picture.width() == width && picture.height() == height;
-            pictures.add(fits ? picture : new RgbImage(width, height, PlaneFilter.pixels(picture, width, height)));
+            images.add(source.read(frame).resized(width, height));
             FrameObjects found =
                     resized(frame - first, codec.decode(refined.next()).objects(), width, height);
             masks.add(found.objects());
@@ -124,7 +121,7 @@ public final class SamStep {
                 withObjectness.put(frame - first, seen);
             }
         }
-        return new Shot(first, pictures, masks, tracks.finish(), withObjectness);
+        return new Shot(first, images, masks, tracks.finish(), withObjectness);
     }
 
     private static FrameObjects resized(int frame, List<FrameObject> masks, int width, int height) {

@@ -37,7 +37,7 @@ final class SeedChoice {
     }
 
     /** @param support the mean over the frames that voted; 0.2 to 1 for most objects, and next to 0 for shadows and spray */
-    record Seed(SamMask drawn, double support) {}
+    record Seed(SamMask predicted, double support) {}
 
     private record Probe(Crop crop, ProposalVote vote) {}
 
@@ -61,11 +61,11 @@ final class SeedChoice {
         // Tracking takes most of the time, so only the better half of the winners is compared.
         return winners.stream()
                 .filter(winner -> winner.support() >= LEAST_OWN_SUPPORT
-                        && winner.drawn().isSeen()
-                        && TrackedObject.taken(winner.drawn(), others) <= MOST_TAKEN)
+                        && winner.predicted().isSeen()
+                        && TrackedObject.taken(winner.predicted(), others) <= MOST_TAKEN)
                 .sorted(Comparator.comparingDouble(Seed::support).reversed())
                 .limit((probes.size() + 1) / 2)
-                .map(winner -> new Seed(winner.drawn(), support(winner.drawn(), probes)))
+                .map(winner -> new Seed(winner.predicted(), support(winner.predicted(), probes)))
                 .max(Comparator.comparingDouble(Seed::support));
     }
 
@@ -85,17 +85,14 @@ final class SeedChoice {
 
     private Probe probe(TrackMask prompt, Rle foreground) {
         Crop crop = crops.of(prompt.frame(), prompt.mask().box());
-        Rle mask = inLogits(prompt.mask(), crop);
-        ProposalVote vote = new ProposalVote(mask, inLogits(foreground, crop).decode());
+        Rle mask = crop.cut(prompt.mask(), segmenter.logits());
+        ProposalVote vote =
+                new ProposalVote(mask, crop.cut(foreground, segmenter.logits()).decode());
         try (PlaneFilter filter = new PlaneFilter()) {
             MaskPrompts.of(mask.decode(), filter)
                     .forEach(one -> vote.add(segmenter.propose(crop, one.prompt()), one.votes()));
         }
         return new Probe(crop, vote);
-    }
-
-    private Rle inLogits(Rle mask, Crop crop) {
-        return Rle.encode(mask.decode().cut(crop.box())).resized(segmenter.logits(), segmenter.logits());
     }
 
     private double support(SamMask seed, List<Probe> probes) {

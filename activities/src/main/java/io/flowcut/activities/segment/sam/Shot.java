@@ -22,7 +22,7 @@ import java.util.function.IntFunction;
  */
 public record Shot(
         int first,
-        List<RgbImage> pictures,
+        List<RgbImage> images,
         List<List<FrameObject>> masks,
         List<Track> tracks,
         Map<Integer, FrameTokens> frames) {

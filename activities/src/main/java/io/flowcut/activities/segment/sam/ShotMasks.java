@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The masks of a shot by SAM: objects are {@linkplain ObjectTracker followed} through key frames and carried through the
+ * The masks of a shot by SAM: objects are {@linkplain ShotTracker followed} through key frames and carried through the
  * {@linkplain Span spans} between. A mask of FlowCut's that none of them accounts for stays, with a lower score.
  */
 final class ShotMasks {
@@ -27,7 +27,7 @@ final class ShotMasks {
     private static final double UNCONFIRMED = 0.8;
 
     private final Shot shot;
-    private final ObjectTracker follower;
+    private final ShotTracker tracker;
     private final FlowEstimator flow;
     private final int width;
     private final int height;
@@ -38,14 +38,14 @@ final class ShotMasks {
     ShotMasks(Shot shot, Segmenter segmenter, FlowEstimator flow) {
         this.shot = shot;
         this.flow = flow;
-        width = shot.pictures().get(0).width();
-        height = shot.pictures().get(0).height();
-        follower = new ObjectTracker(segmenter, new Crops(width, height), shot);
+        width = shot.images().get(0).width();
+        height = shot.images().get(0).height();
+        tracker = new ShotTracker(segmenter, new Crops(width, height), shot);
     }
 
     /** The masks of each frame, at the size of the images. */
     List<List<FrameObject>> process() {
-        List<ObjectTracker.Found> objects = follower.process();
+        List<ShotTracker.Found> objects = tracker.process();
         if (objects.isEmpty()) {
             // Identities from before say nothing beside those that SAM gives in other windows.
             return shot.masks().stream()
@@ -57,8 +57,8 @@ final class ShotMasks {
         return carry(objects);
     }
 
-    /** While SAM draws in one span, another thread counts the votes of the one before, and estimates the flow of the next. */
-    private List<List<FrameObject>> carry(List<ObjectTracker.Found> objects) {
+    /** While SAM works on one span, another thread counts the votes of the one before, and estimates the flow of the next. */
+    private List<List<FrameObject>> carry(List<ShotTracker.Found> objects) {
         List<List<FrameObject>> frames = new ArrayList<>();
         Deque<List<MaskVote.Claim>> uncounted = new ArrayDeque<>();
         Runnable count = () -> {
@@ -67,10 +67,10 @@ final class ShotMasks {
             }
         };
         Span next = span(0);
-        for (int first : follower.keyFrames()) {
+        for (int first : tracker.keyFrames()) {
             Span span = next;
             allowed += MASKS_A_SPAN;
-            next = Concurrently.beside(() -> allowed -= span.fill(objects, follower, allowed), () -> {
+            next = Concurrently.beside(() -> allowed -= span.fill(objects, tracker, allowed), () -> {
                 count.run();
                 return span(span.last());
             });
@@ -86,29 +86,30 @@ final class ShotMasks {
     }
 
     private Span span(int first) {
-        int last = Objects.requireNonNullElse(follower.keyFrames().higher(first), first);
-        return new Span(shot.pictures(), first, last, flow);
+        int last = Objects.requireNonNullElse(tracker.keyFrames().higher(first), first);
+        return new Span(shot.images(), first, last, flow);
     }
 
-    private List<FrameObject> masks(List<ObjectTracker.Found> objects, List<MaskVote.Claim> claims, int frame) {
+    private List<FrameObject> masks(List<ShotTracker.Found> objects, List<MaskVote.Claim> claims, int frame) {
         List<Rle> voted = MaskVote.on(claims, width, height);
         List<FrameObject> masks = new ArrayList<>();
         for (int i = 0; i < voted.size(); i++) {
-            Rle outline = voted.get(i);
-            if (outline.area() > 0) {
+            Rle segmented = voted.get(i);
+            if (segmented.area() > 0) {
                 // The masks that led to it were good enough to be matched.
                 double score = Math.max(
                         MatchingConfig.DEFAULT.minMaskScore(), objects.get(i).score());
                 masks.add(new FrameObject(
-                                outline,
+                                segmented,
                                 score,
-                                ColourMeter.process(shot.pictures().get(frame), outline.decode()))
-                        .with(new Identity(shot.first(), i, true), null, null));
+                                ColourMeter.process(shot.images().get(frame), segmented.decode()))
+                        .with(new Identity(shot.first(), i, /* whole= */ true), null, null));
             }
         }
-        Rle taken = Rle.merge(voted, false);
+        Rle taken = Rle.union(voted);
         for (FrameObject own : shot.masks().get(frame)) {
-            if (voted.stream().noneMatch(outline -> replaces(outline, own.mask())) && !replaces(taken, own.mask())) {
+            if (voted.stream().noneMatch(segmented -> replaces(segmented, own.mask()))
+                    && !replaces(taken, own.mask())) {
                 masks.add(unconfirmed(own, own.mask().without(taken)));
             }
         }
@@ -119,7 +120,7 @@ final class ShotMasks {
         return new FrameObject(left, UNCONFIRMED * own.score(), own.colours());
     }
 
-    private static boolean replaces(Rle outline, Rle mask) {
-        return Rle.intersection(outline, mask) > REPLACED * Math.min(outline.area(), mask.area());
+    private static boolean replaces(Rle segmented, Rle mask) {
+        return Rle.intersection(segmented, mask) > REPLACED * Math.min(segmented.area(), mask.area());
     }
 }

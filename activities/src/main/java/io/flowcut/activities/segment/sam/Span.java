@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The frames from one key frame to the next. The flow carries masks through them; where it does not bring one mask of an object onto
- * the next, SAM draws a frame between. Not thread-safe.
+ * the next, SAM segments a frame between. Not thread-safe.
  */
 final class Span {
     /** Square of the distance in pixels of the flow by which it may fail to lead back. */
@@ -35,15 +35,15 @@ final class Span {
     private final int last;
     private final List<Correspondence> forward = new ArrayList<>();
     private final List<Correspondence> backward = new ArrayList<>();
-    private final Map<List<Integer>, Correspondence> ways = new HashMap<>();
+    private final Map<List<Integer>, Correspondence> flows = new HashMap<>();
 
-    /** @param pictures of the shot */
-    Span(List<RgbImage> pictures, int first, int last, FlowEstimator flow) {
+    /** @param images of the shot */
+    Span(List<RgbImage> images, int first, int last, FlowEstimator flow) {
         this.first = first;
         this.last = last;
         for (int t = first; t < last; t++) {
-            FlowField there = flow.estimate(pictures.get(t), pictures.get(t + 1));
-            FlowField back = flow.estimate(pictures.get(t + 1), pictures.get(t));
+            FlowField there = flow.estimate(images.get(t), images.get(t + 1));
+            FlowField back = flow.estimate(images.get(t + 1), images.get(t));
             forward.add(Correspondence.of(there, back, FLOW_NOISE));
             backward.add(Correspondence.of(back, there, FLOW_NOISE));
         }
@@ -53,36 +53,36 @@ final class Span {
         return last;
     }
 
-    /** Two frames between which an object is not drawn. */
-    private record Gap(ObjectTracker.Found found, int from, int to, double gain) {}
+    /** Two frames between which an object has no mask. */
+    private record Gap(ShotTracker.Found found, int from, int to, double gain) {}
 
     /**
-     * Has objects drawn where that gains most.
+     * Has objects segmented where that gains most.
      *
      * @return the number of masks, at most as many as allowed
      */
-    int fill(List<ObjectTracker.Found> objects, ObjectTracker follower, int allowed) {
+    int fill(List<ShotTracker.Found> objects, ShotTracker tracker, int allowed) {
         List<Gap> gaps = new ArrayList<>();
         objects.forEach(found -> gap(found, first, last).ifPresent(gaps::add));
-        int drawn = 0;
-        for (; drawn < allowed && !gaps.isEmpty(); drawn++) {
+        int added = 0;
+        for (; added < allowed && !gaps.isEmpty(); added++) {
             gaps.sort(Comparator.comparingDouble(
                     (Gap gap) -> -gap.gain() * Math.pow(gap.found().score(), RANK)));
             Gap gap = gaps.remove(0);
             int middle = (gap.from() + gap.to()) / 2;
             TrackedObject object = gap.found().object();
-            follower.drawBetween(object, middle, ends(object, gap.from(), gap.to()));
+            tracker.segmentBetween(object, middle, ends(object, gap.from(), gap.to()));
             gap(gap.found(), gap.from(), middle).ifPresent(gaps::add);
             gap(gap.found(), middle, gap.to()).ifPresent(gaps::add);
         }
-        return drawn;
+        return added;
     }
 
     private static List<SamMask> ends(TrackedObject object, int from, int to) {
         return Stream.concat(object.at(from).stream(), object.at(to).stream()).toList();
     }
 
-    private Optional<Gap> gap(ObjectTracker.Found found, int from, int to) {
+    private Optional<Gap> gap(ShotTracker.Found found, int from, int to) {
         List<SamMask> ends = ends(found.object(), from, to);
         if (to - from < 2 || ends.isEmpty()) {
             return Optional.empty();
@@ -106,20 +106,21 @@ final class Span {
                 .toList();
         boolean agreeing = !masks.containsKey(frame)
                 && nearest.stream()
-                        .anyMatch(drawn -> object.prompt()
-                                .whole(drawn.frame())
-                                .filter(mask -> mask.iou(drawn.mask()) >= AGREEING)
+                        .anyMatch(predicted -> object.prompt()
+                                .whole(predicted.frame())
+                                .filter(mask -> mask.iou(predicted.mask()) >= AGREEING)
                                 .isPresent());
         return new MaskVote.Claim(
-                nearest.stream().map(drawn -> warp(drawn, frame)).toList(),
+                nearest.stream().map(predicted -> warp(predicted, frame)).toList(),
                 agreeing ? object.prompt().whole(frame) : Optional.empty());
     }
 
-    private WarpedMask warp(SamMask drawn, int frame) {
-        return new WarpedMask(drawn, way(frame, drawn.frame()), 1f / (1 + Math.abs(frame - drawn.frame())));
+    private WarpedMask warp(SamMask predicted, int frame) {
+        return new WarpedMask(
+                predicted, correspondence(frame, predicted.frame()), 1f / (1 + Math.abs(frame - predicted.frame())));
     }
 
-    private Correspondence way(int from, int to) {
+    private Correspondence correspondence(int from, int to) {
         if (from == to) {
             return Correspondence.staying();
         }
@@ -128,7 +129,7 @@ final class Span {
         if (next == to) {
             return step;
         }
-        Correspondence rest = way(next, to);
-        return ways.computeIfAbsent(List.of(from, to), key -> step.then(rest));
+        Correspondence rest = correspondence(next, to);
+        return flows.computeIfAbsent(List.of(from, to), key -> step.then(rest));
     }
 }

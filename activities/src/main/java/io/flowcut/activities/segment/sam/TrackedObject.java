@@ -28,8 +28,8 @@ final class TrackedObject {
     }
 
     /** Takes an answer, also one that does not see the object. */
-    void add(SamMask drawn) {
-        masks.put(drawn.frame(), drawn);
+    void add(SamMask predicted) {
+        masks.put(predicted.frame(), predicted);
     }
 
     /** Its mask in a frame where SAM saw it. */
@@ -50,18 +50,18 @@ final class TrackedObject {
     /** Whether others have most of it, as a man has his arm. */
     boolean isPartOf(List<TrackedObject> others) {
         return seen().stream()
-                        .mapToDouble(drawn -> taken(drawn, others))
+                        .mapToDouble(predicted -> taken(predicted, others))
                         .average()
                         .orElse(0)
                 > 0.5;
     }
 
     /** The share that objects have of a mask, which is not empty. */
-    static double taken(SamMask drawn, List<TrackedObject> objects) {
+    static double taken(SamMask predicted, List<TrackedObject> objects) {
         return objects.stream()
-                        .flatMap(object -> object.at(drawn.frame()).stream())
-                        .mapToLong(other -> Rle.intersection(other.mask(), drawn.mask()))
+                        .flatMap(object -> object.at(predicted.frame()).stream())
+                        .mapToLong(other -> Rle.intersection(other.mask(), predicted.mask()))
                         .sum()
-                / (double) drawn.mask().area();
+                / (double) predicted.mask().area();
     }
 }

@@ -11,8 +11,8 @@ final class WarpedMask {
     /** What a mask counts where the flow is not trusted at all: enough to keep out what SAM surely refused, such as smoke. */
     private static final float LEAST_TRUST = 0.1f;
 
-    private final SamMask drawn;
-    private final Correspondence way;
+    private final SamMask predicted;
+    private final Correspondence correspondence;
     private final float weight;
     private final int width;
     private final int height;
@@ -21,33 +21,34 @@ final class WarpedMask {
     private final BilinearSampler place;
     private final BilinearSampler inLogits;
 
-    /** @param way from the frame that it speaks of to that of the mask, at any size */
-    WarpedMask(SamMask drawn, Correspondence way, float weight) {
-        this.drawn = drawn;
-        inLogits = drawn.sampler();
-        this.way = way;
+    /** @param correspondence from the frame that it speaks of to that of the mask, at any size */
+    WarpedMask(SamMask predicted, Correspondence correspondence, float weight) {
+        this.predicted = predicted;
+        inLogits = predicted.sampler();
+        this.correspondence = correspondence;
         this.weight = weight;
-        width = drawn.mask().width();
-        height = drawn.mask().height();
-        across = (float) way.flow().width() / width;
-        down = (float) way.flow().height() / height;
-        place = new BilinearSampler(way.flow().width(), way.flow().height());
+        width = predicted.mask().width();
+        height = predicted.mask().height();
+        across = (float) correspondence.flow().width() / width;
+        down = (float) correspondence.flow().height() / height;
+        place = new BilinearSampler(
+                correspondence.flow().width(), correspondence.flow().height());
     }
 
     /** Where it may see the object. */
     Box box() {
-        return drawn.crop().box();
+        return predicted.crop().box();
     }
 
     /** Above 0 on the object. */
     float at(int column, int row) {
         place.moveTo((column + 0.5f) * across - 0.5f, (row + 0.5f) * down - 0.5f);
-        float[] vectors = way.flow().vectors();
-        float logit = drawn.at(
+        float[] vectors = correspondence.flow().vectors();
+        float logit = predicted.at(
                 inLogits,
                 Math.max(0, Math.min(width - 1, column + place.value(vectors, 2, 0) / across)),
                 Math.max(0, Math.min(height - 1, row + place.value(vectors, 2, 1) / down)));
-        return weight * logit * Math.max(logit < 0 ? LEAST_TRUST : 0, place.value(way.trust(), 1, 0));
+        return weight * logit * Math.max(logit < 0 ? LEAST_TRUST : 0, place.value(correspondence.trust(), 1, 0));
     }
 
     /** The object by this mask alone. */

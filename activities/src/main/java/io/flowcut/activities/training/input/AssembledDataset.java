@@ -11,8 +11,8 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.video.input.MovedVideos;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -38,13 +38,13 @@ public final class AssembledDataset implements AutoCloseable {
     private final Location folder;
     private final List<Path> copies = new ArrayList<>();
     private final Map<String, DatasetVideo> videos;
-    private final String digest;
+    private final JsonNode description;
 
     private AssembledDataset(String uri, Storage storage) {
         this.uri = uri;
         files = storage.files();
         folder = Location.of(uri);
-        digest = readDigest(file("dataset.json"));
+        description = readDescription(file("dataset.json"));
         videos = readVideos(file("videos.jsonl"));
     }
 
@@ -80,13 +80,13 @@ public final class AssembledDataset implements AutoCloseable {
         }
     }
 
-    private static String readDigest(Path file) {
+    private static JsonNode readDescription(Path file) {
         try {
-            JsonNode digest = Json.COMPACT.readTree(file.toFile()).path("digest");
-            if (!digest.isTextual()) {
+            JsonNode description = Json.COMPACT.readTree(file.toFile());
+            if (!description.path("digest").isTextual()) {
                 throw badInput(file.toString(), "it lacks digest");
             }
-            return digest.asText();
+            return description;
         } catch (IOException e) {
             throw badInput(file.toString(), "not JSON: " + cause(e));
         }
@@ -114,7 +114,12 @@ public final class AssembledDataset implements AutoCloseable {
 
     /** SHA-256 of the dataset, as {@code dataset.json} names it. */
     public String digest() {
-        return digest;
+        return description.path("digest").asText();
+    }
+
+    /** The URIs of the label outputs that it was made of. */
+    public List<String> labels() {
+        return description.path("labels").valueStream().map(JsonNode::asText).toList();
     }
 
     /** The videos by name, in the order of the file. */
@@ -190,7 +195,7 @@ public final class AssembledDataset implements AutoCloseable {
             @Nullable List<FrameRange> complete) {
         /** Whether a person says that no object is missing in some frames. */
         boolean isComplete(List<Integer> indices) {
-            return complete != null && indices.stream().allMatch(frame -> Coverage.has(complete, frame));
+            return complete != null && indices.stream().allMatch(frame -> FrameRanges.contain(complete, frame));
         }
 
         private DatasetVideo at(String place) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The segments of one side of the split: {@code train.json} or {@code val.json}. Masks are read when asked for. */
@@ -102,11 +103,8 @@ public final class DatasetSide {
     }
 
     private String className(VisFile.Entry object) {
-        VisFile.Category category = file.categories().get(object.categoryId());
-        if (category == null) {
-            throw badInput(file.toString(), "annotations[" + object.index() + "].category_id: no such category");
-        }
-        return category.name();
+        return Objects.requireNonNull(file.categories().get(object.categoryId()))
+                .name();
     }
 
     /** The video and the frames of a segment, without reading its masks. */

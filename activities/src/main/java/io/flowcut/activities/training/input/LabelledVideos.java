@@ -47,19 +47,14 @@ public final class LabelledVideos {
     public FrameSource frames(DatasetVideo video) {
         Location place = Location.of(video.uri());
         if (video.frames() > 1
-                || !FrameFiles.isPicture(place.name())
-                || storage.files().stat(place).filter(entry -> !entry.folder()).isEmpty()) {
-            return open(info(video));
+                || !FrameFiles.isImage(place.name())
+                || !storage.files().isFile(place)) {
+            return VideoIndex.open(info(video), storage);
         }
         StillImage image = new StillImage(storage, place);
         if (!image.digest().equals(video.digest())) {
             throw changed(video);
         }
         return image;
-    }
-
-    /** The frames of a video; to be closed. */
-    public FrameSource open(VideoInfo info) {
-        return VideoIndex.open(info, storage);
     }
 }

@@ -2,6 +2,7 @@ package io.flowcut.activities.training.input;
 
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Suppression;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import io.flowcut.activities.training.input.Examples.Example;
 import java.util.ArrayList;
@@ -58,22 +59,17 @@ final class SingleFrames implements Examples {
         List<LabelledSegment> segments = segmentsByFrame.get(index).getValue().stream()
                 .map(side::segment)
                 .toList();
-        List<Found> distinct = new ArrayList<>();
-        IntStream.range(0, segments.size())
+        List<Found> bestFirst = IntStream.range(0, segments.size())
                 .boxed()
                 .flatMap(at -> inFrame(segments.get(at).segment(), frame).map(object -> new Found(at, object)))
                 .sorted(Comparator.comparingDouble(
                                 (Found found) -> found.object().score())
                         .reversed())
-                .forEachOrdered(found -> {
-                    if (distinct.stream().noneMatch(found::repeats)) {
-                        distinct.add(found);
-                    }
-                });
+                .toList();
         return new Example(
                 segments.get(0).video(),
                 List.of(frame),
-                distinct.stream().map(Found::object).toList(),
+                Suppression.greedy(bestFirst, Found::repeats).map(Found::object).toList(),
                 segments.get(0).video().isComplete(List.of(frame)));
     }
 

@@ -58,14 +58,12 @@ public final class NextLabels {
             confident += selection.confident();
             unsure += selection.unsure();
         }
-        String digest =
-                segments == 0 ? "" : write(dataset, ranges.outputs(), selector.classes(dataset), selections, output);
+        String digest = segments == 0 ? "" : write(dataset, selector.classes(dataset), selections, output);
         return new RoundDataset(digest, videos, segments, confident, unsure);
     }
 
     private String write(
             AssembledDataset dataset,
-            List<String> labels,
             List<String> classes,
             Map<DatasetVideo, LabelSelector.Selection> selections,
             OutputFolder output) {
@@ -82,7 +80,7 @@ public final class NextLabels {
             }
             String hex = Sha256.finish(digest);
             staged.forEach(FileSystem.Draft::commit);
-            output.write("dataset.json", description(dataset, labels, hex));
+            output.write("dataset.json", description(dataset, hex));
             return hex;
         } catch (IOException e) {
             throw FlowCutException.storage(TRAIN, "the next labels cannot be written: " + e.getMessage(), e);
@@ -124,12 +122,12 @@ public final class NextLabels {
         writer.segment(video.width(), video.height(), files, video.name(), frames);
     }
 
-    private byte[] description(AssembledDataset dataset, List<String> labels, String digest) {
+    private byte[] description(AssembledDataset dataset, String digest) {
         Map<String, Object> description = new LinkedHashMap<>();
         description.put("formatVersion", 1);
         description.put("digest", digest);
         description.put("labelledFrom", dataset.digest());
-        description.put(LabelledRanges.LABELS, labels);
+        description.put("labels", dataset.labels());
         return Json.line(description);
     }
 

@@ -2,12 +2,12 @@ package io.flowcut.activities.training.rounds;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide;
 import java.util.ArrayList;
@@ -92,7 +92,7 @@ final class VideoLabels {
     }
 
     private boolean isComplete(int frame) {
-        return video.complete() != null && Coverage.has(video.complete(), frame);
+        return video.complete() != null && FrameRanges.contain(video.complete(), frame);
     }
 
     /** The objects of a segment that a person vouches for in these of its frames. */
@@ -129,7 +129,7 @@ final class VideoLabels {
                 Stream.concat(masks(given), Stream.ofNullable(video.ignored())).toList();
         Map<Rle, SegmentObject> added = new LinkedHashMap<>();
         for (MasksByFrame.Seen<Track> seen : predicted.at(frame)) {
-            Rle found = seen.mask().mask();
+            Rle found = seen.pixels();
             Rle own = taken.stream().reduce(found, Rle::without);
             if (2 * own.area() > found.area() && masks(given).noneMatch(mask -> mask.liesMostlyIn(found))) {
                 added.put(

@@ -4,13 +4,13 @@ import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainingData;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -80,11 +80,7 @@ final class Checkpoints {
      * @throws FlowCutException when it is gone or none
      */
     static Checkpoint read(ArtifactStore store, ArtifactRef ref) {
-        try {
-            return Json.COMPACT.readValue(store.read(ref), Checkpoint.class);
-        } catch (IOException e) {
-            throw FlowCutException.lost(ref.uri(), "not a checkpoint: " + e.getMessage(), e);
-        }
+        return StoredJson.readOrLost(store, ref, Checkpoint.class);
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.flowcut.activities.training.run;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.output.SafeNames;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
@@ -45,11 +45,7 @@ public final class StoredFolder {
     }
 
     public List<StoredFile> files(ArtifactRef list) {
-        try {
-            return Json.COMPACT.readValue(store.read(list), new TypeReference<List<StoredFile>>() {});
-        } catch (IOException e) {
-            throw FlowCutException.lost(list.uri(), "not a list of files: " + e.getMessage(), e);
-        }
+        return List.of(StoredJson.readOrLost(store, list, StoredFile[].class));
     }
 
     /** Writes stored files into a folder. */

@@ -127,7 +127,7 @@ final class Choices {
     }
 
     private ArtifactRef store(Location file) {
-        if (storage.files().stat(file).filter(entry -> !entry.folder()).isEmpty()) {
+        if (!storage.files().isFile(file)) {
             throw FlowCutException.badInput(
                     file.toString(), "no such mask image; expected a file, or a rectangle X,Y,WIDTH,HEIGHT");
         }

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 /** An artifact store in a folder of this machine. */
 public final class FileArtifactStore extends ArtifactStore {
     public FileArtifactStore(Path root) {
-        super(new DiskFiles(false), Location.of(root), StorageListener.NONE, WorkFolder.parent());
+        super(DiskFiles.FAST, Location.of(root), StorageListener.NONE, WorkFolder.parent());
     }
 
     /** Where an object lies. */

@@ -104,7 +104,7 @@ class ScratchTest {
     void filesThatLieElsewhereAreCopiedOnceAndAgainWhenTheCopyIsDamaged() throws Exception {
         Scratch scratch = open(100);
         Location file = Location.of(Files.writeString(folder.resolve("file"), "content"));
-        DiskFiles files = new DiskFiles(false);
+        DiskFiles files = DiskFiles.FAST;
         Scratch.Copy copy = scratch.fetch(files, file, bytes -> {}).orElseThrow();
         assertThat(copy.path()).hasContent("content");
         Files.writeString(copy.path(), "damaged");

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.formats.benchmark.DavisFolders;
+import io.flowcut.activities.formats.benchmark.Clip;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.PalettePng;
@@ -27,17 +28,15 @@ class DavisGoldenTest {
         Path golden = Golden.folder("davis");
         JsonNode expected =
                 new ObjectMapper().readTree(golden.resolve("expected.json").toFile());
-        DavisFolders folders = DavisFolders.open(golden.resolve("gt"), DavisFolders.UNSUPERVISED, "val");
-        List<DavisEvaluator.Truth> truth = folders.sequences().stream()
-                .map(name -> new DavisEvaluator.Truth(name, folders.masks().resolve(name)))
-                .toList();
+        List<Clip> truth = DatasetFinder.davis(golden.resolve("gt"), DatasetFinder.UNSUPERVISED, "val");
+
         DavisResult result = new DavisEvaluator(DavisEvaluator.Task.UNSUPERVISED, DavisEvaluator.MAX_PROPOSALS)
                 .evaluate(truth, golden.resolve("pred"));
         assertThat(result.sequences()).hasSize(expected.get("sequences").size());
-        assertFigures("global", result.figures(), expected.get("global"));
+        assertFigures("global", result.metrics(), expected.get("global"));
         for (DavisResult.Sequence sequence : result.sequences()) {
             JsonNode entry = expected.at("/sequences/" + sequence.name());
-            assertFigures(sequence.name(), sequence.figures(), entry.get("sequence"));
+            assertFigures(sequence.name(), sequence.metrics(), entry.get("sequence"));
             assertThat(sequence.frames()).isEqualTo(entry.get("frames").asInt());
             assertThat(sequence.framesEvaluated())
                     .isEqualTo(entry.get("framesEvaluated").asInt());
@@ -58,25 +57,24 @@ class DavisGoldenTest {
         JsonNode object = new ObjectMapper()
                 .readTree(golden.resolve("expected.json").toFile())
                 .at("/sequences/judo/objects/0");
-        PalettePng png = new PalettePng();
         for (String part : List.of("gt", "pred")) {
             int label =
                     object.get(part.equals("gt") ? "gtObject" : "predObject").asInt();
             Files.createDirectories(folder.resolve(part));
             for (Path file : FrameFiles.masks(golden.resolve(part + "/judo")).values()) {
                 Path truth = golden.resolve("gt/judo").resolve(file.getFileName());
-                LabelMap map = FrameScores.outsideVoid(png.read(truth), png.read(file));
+                LabelMap map = FrameScores.outsideVoid(PalettePng.read(truth), PalettePng.read(file));
                 byte[] mask = new byte[map.labels().length];
                 for (int i = 0; i < mask.length; i++) {
                     mask[i] = (byte) (map.labels()[i] == label ? 1 : 0);
                 }
                 Files.write(
                         folder.resolve(part).resolve(file.getFileName()),
-                        png.encode(new LabelMap(map.width(), map.height(), mask)));
+                        PalettePng.encode(new LabelMap(map.width(), map.height(), mask)));
             }
         }
         SingleObjectEvaluator.Sequence judo =
-                new SingleObjectEvaluator().evaluate("judo", folder.resolve("gt"), folder.resolve("pred"));
+                new SingleObjectEvaluator().evaluate(new Clip("judo", folder.resolve("gt")), folder.resolve("pred"));
         assertThat(judo.frames()).hasSize(object.get("J-perFrame").size() - 2);
         for (SingleObjectEvaluator.Choice choice : SingleObjectEvaluator.Choice.values()) {
             DavisResult.Subject score = judo.score(choice);

@@ -15,7 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +32,7 @@ class LayoutsTest {
         }
         Path file = root.resolve(name);
         Files.createDirectories(file.getParent());
-        Files.write(file, new PalettePng().encode(new LabelMap(width, labels.length / width, bytes)));
+        Files.write(file, PalettePng.encode(new LabelMap(width, labels.length / width, bytes)));
     }
 
     private void picture(String name, int width, int height, String format) throws IOException {
@@ -48,7 +48,7 @@ class LayoutsTest {
     }
 
     private LabelledDataset open(String... set) {
-        return new DatasetOpener(set.length == 0 ? Optional.empty() : Optional.of(set[0])).open(root);
+        return DatasetFinder.open(root, Stream.of(set).findFirst());
     }
 
     private static List<LabelledTrack> tracks(LabelledDataset dataset, int video) {
@@ -77,7 +77,7 @@ class LayoutsTest {
                 .hasSize(2)
                 .allSatisfy(track -> assertThat(track.masks()).hasSize(3));
         assertThat(dataset.frameNames(dataset.videos().get(0))).first().isEqualTo("bear/00000.jpg");
-        assertThat(dataset.picture(dataset.videos().get(0), 2)).isPresent();
+        assertThat(dataset.image(dataset.videos().get(0), 2)).isPresent();
         assertThatThrownBy(() -> open("train"))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("boat")
@@ -137,8 +137,8 @@ class LayoutsTest {
         assertThat(dataset.categories()).extracting(VisFile.Category::name).containsExactly("airplane");
         assertThat(tracks(dataset, 0)).singleElement().matches(LabelledTrack::crowd);
         assertThat(dataset.videos().get(0).name()).isEqualTo("0043f083b5");
-        assertThat(dataset.picture(dataset.videos().get(0), 0)).isPresent();
-        assertThat(dataset.picture(dataset.videos().get(0), 1)).isEmpty();
+        assertThat(dataset.image(dataset.videos().get(0), 0)).isPresent();
+        assertThat(dataset.image(dataset.videos().get(0), 1)).isEmpty();
         assertThat(tracks(open("valid"), 0)).isEmpty();
     }
 
@@ -147,7 +147,7 @@ class LayoutsTest {
         text("train/instances.json", VIS);
         picture("train/JPEGImages/0043f083b5/00000.jpg", 4, 2, "jpg");
         LabelledDataset dataset = open();
-        assertThat(dataset.picture(dataset.videos().get(0), 0)).isPresent();
+        assertThat(dataset.image(dataset.videos().get(0), 0)).isPresent();
     }
 
     @Test
@@ -156,15 +156,15 @@ class LayoutsTest {
         picture("secret.jpg", 4, 2, "jpg");
         picture("train/JPEGImages/0043f083b5/00005.jpg", 4, 2, "jpg");
         LabelledDataset dataset = open();
-        assertThat(dataset.picture(dataset.videos().get(0), 0)).isEmpty();
-        assertThat(dataset.picture(dataset.videos().get(0), 1)).isPresent();
+        assertThat(dataset.image(dataset.videos().get(0), 0)).isEmpty();
+        assertThat(dataset.image(dataset.videos().get(0), 1)).isPresent();
     }
 
     @Test
     void outputOfFlowCut() throws IOException {
         text("annotations.json", VIS);
         labels("masks/0043f083b5/00000.png", 2, 0, 1);
-        assertThat(DatasetOpener.isLabels(root)).isTrue();
+        assertThat(DatasetFinder.isLabels(root)).isTrue();
         assertThat(open().videos()).hasSize(1);
     }
 
@@ -187,9 +187,7 @@ class LayoutsTest {
                             + parts[1] + "/0.jpg\"]}");
         }
         text("vis.json", "{\"videos\": [" + videos + "], \"annotations\": []}");
-        assertThat(new DatasetOpener(Optional.empty())
-                        .open(root.resolve("vis.json"))
-                        .videos())
+        assertThat(DatasetFinder.open(root.resolve("vis.json")).videos())
                 .extracting(LabelledVideo::name)
                 .containsExactly("a", "a-2", "a-2-3");
     }
@@ -199,7 +197,7 @@ class LayoutsTest {
         text("train.json", VIS.replace("0043f083b5/00000.jpg", "0043f083b5/\\u0000.jpg"));
         picture("train/JPEGImages/0043f083b5/00005.jpg", 4, 2, "jpg");
         LabelledDataset dataset = open();
-        assertThat(dataset.picture(dataset.videos().get(0), 0)).isEmpty();
+        assertThat(dataset.image(dataset.videos().get(0), 0)).isEmpty();
     }
 
     @Test

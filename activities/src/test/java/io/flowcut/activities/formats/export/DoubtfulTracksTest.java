@@ -31,7 +31,7 @@ class DoubtfulTracksTest {
         }
 
         @Override
-        public Optional<Path> picture(LabelledVideo video, int frame) {
+        public Optional<Path> image(LabelledVideo video, int frame) {
             return Optional.empty();
         }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.TrackMask;
@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
@@ -56,13 +55,13 @@ class ExportTest {
                 }
                 Path file = folder.resolve("masks/" + video + "/0000" + frame + ".png");
                 Files.createDirectories(file.getParent());
-                Files.write(file, new PalettePng().encode(new LabelMap(WIDTH, HEIGHT, labels)));
+                Files.write(file, PalettePng.encode(new LabelMap(WIDTH, HEIGHT, labels)));
             }
         }
     }
 
     private LabelledDataset open(String name) {
-        return new DatasetOpener(Optional.empty()).open(folder.resolve(name));
+        return DatasetFinder.open(folder.resolve(name));
     }
 
     private long export(ExportFormat format, String to, String from) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonEncoding;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
-import io.flowcut.activities.formats.benchmark.DatasetOpener;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 
 /**
@@ -34,8 +33,7 @@ final class LargeFileProcess {
         Path folder = Path.of(arguments[0]);
         Path file = folder.resolve("large.json");
         write(file, Long.parseLong(arguments[1]));
-        Exports.write(
-                ExportFormat.coco, new DatasetOpener(Optional.empty()).open(file), folder.resolve("large-coco.json"));
+        Exports.write(ExportFormat.coco, DatasetFinder.open(file), folder.resolve("large-coco.json"));
         VisFile truth = VisFile.open(file);
         VisFile results = VisFile.openResults(file, truth);
         System.out.println("AP "

@@ -88,13 +88,13 @@ class ReadersFuzzTest {
     void anyBytesAreRefused(@ForAll byte[] content) throws IOException {
         Path file = Files.write(folder.resolve("fuzz.json"), content);
         readOrRefuse(() -> VisFile.open(file));
-        readOrRefuse(() -> new PalettePng().decode(content, "fuzz.png"));
+        readOrRefuse(() -> PalettePng.decode(content, "fuzz.png"));
     }
 
     @Property(tries = 3000, seed = "14")
     void palettePicturesAreReadOrRefused(@ForAll("spoiltPictures") byte[] png) {
         readOrRefuse(() -> {
-            LabelMap map = new PalettePng().decode(png, "fuzz.png");
+            LabelMap map = PalettePng.decode(png, "fuzz.png");
             // Deflate packs at most 1032 to 1.
             assertThat((long) map.width() * map.height()).isLessThanOrEqualTo(8L * 1032 * png.length);
         });
@@ -139,7 +139,7 @@ class ReadersFuzzTest {
         for (int i = 0; i < labels.length; i++) {
             labels[i] = (byte) (i / 7 % 5);
         }
-        byte[] good = new PalettePng().encode(new LabelMap(30, 20, labels));
+        byte[] good = PalettePng.encode(new LabelMap(30, 20, labels));
         Arbitrary<Integer> place = Arbitraries.integers().between(0, good.length - 1);
         Arbitrary<Integer> header = Arbitraries.integers().between(16, 28);
         Arbitrary<Integer> values = Arbitraries.integers().between(0, 255);

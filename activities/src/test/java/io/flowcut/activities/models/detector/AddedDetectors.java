@@ -28,7 +28,7 @@ record AddedDetectors(ModelCache cache) {
     ModelAdder.Added added(Object source, List<String> classes) {
         ModelAdder adder = new ModelAdder(
                 cache,
-                new DiskFiles(false),
+                DiskFiles.FAST,
                 new ModelTrial("cpu", new FlowConfig("dis", 1, 256), new FeaturesConfig("motion", "64x96")),
                 new HubModels(() -> new HuggingFaceHub(HubOptions.of(System.getenv())), "main", Progress.NONE));
         return adder.add(new ModelAdder.Request(

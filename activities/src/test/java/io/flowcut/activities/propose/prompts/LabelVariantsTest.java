@@ -238,8 +238,7 @@ class LabelVariantsTest {
 
     @Test
     void allShapesOfLabelMeAreReadOrCounted() {
-        String png =
-                Base64.getEncoder().encodeToString(new PalettePng().encode(new LabelMap(3, 1, new byte[] {1, 0, 1})));
+        String png = Base64.getEncoder().encodeToString(PalettePng.encode(new LabelMap(3, 1, new byte[] {1, 0, 1})));
         labelMe(
                 "videos/gate/stillb.json",
                 shape("box", null, "rectangle", "[[30, 18], [10, 6]]"),
@@ -288,9 +287,7 @@ class LabelVariantsTest {
         byte[] labels = new byte[80 * 60];
         Rle.full(22, 14).placed(9, 5, 80, 60).paint(labels, (byte) 255);
         Rle.full(20, 12).placed(10, 6, 80, 60).paint(labels, (byte) 1);
-        Files.write(
-                job.file("voc/SegmentationObject/gate_0.png", ""),
-                new PalettePng().encode(new LabelMap(80, 60, labels)));
+        Files.write(job.file("voc/SegmentationObject/gate_0.png", ""), PalettePng.encode(new LabelMap(80, 60, labels)));
         job.file("voc/ImageSets/Main/cat_train.txt", "000000 1\n");
         job.file("voc/Annotations/gate_0.xml", """
                 <annotation><filename>IMG_7.jpg</filename><size><width>80</width><height>60</height></size>

@@ -177,8 +177,7 @@ class MakersLabelsTest {
             try (VideoPrompts prompts = job.open(read(path))) {
                 assertThat(prompts.frames()).containsExactly(0, 1, 2);
                 for (int frame : prompts.frames()) {
-                    Map<Integer, Rle> scene = new PalettePng()
-                            .read(folder.resolve("scene/" + frame + ".png"))
+                    Map<Integer, Rle> scene = PalettePng.read(folder.resolve("scene/" + frame + ".png"))
                             .objects();
                     assertThat(prompts.at(frame))
                             .extracting(VideoPrompts.Given::category)

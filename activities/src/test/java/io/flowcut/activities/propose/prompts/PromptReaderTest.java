@@ -231,8 +231,7 @@ class PromptReaderTest {
         labels[81] = 7;
         labels[200] = (byte) 255;
         Files.write(
-                job.file("davis/Annotations/480p/gate/00000.png", ""),
-                new PalettePng().encode(new LabelMap(80, 60, labels)));
+                job.file("davis/Annotations/480p/gate/00000.png", ""), PalettePng.encode(new LabelMap(80, 60, labels)));
 
         assertThat(objects("davis")).containsExactly("0: 7 null 1,1 1x1 MASK");
     }

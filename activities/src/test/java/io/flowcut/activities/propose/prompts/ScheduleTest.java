@@ -30,7 +30,8 @@ class ScheduleTest {
                         prompts, frame -> frame * secondsAFrame, List.of(shots), Prompted.FRAMES, () -> {});
                 keyFrames = schedule.keyFrames().toString();
                 return schedule.legs().stream()
-                        .map(leg -> leg.identity().number() + " " + leg.way() + " " + leg.from() + " to " + leg.last())
+                        .map(leg ->
+                                leg.identity().number() + " " + leg.method() + " " + leg.from() + " to " + leg.last())
                         .toList();
             }
         }

@@ -47,7 +47,7 @@ class ClicksTest {
 
     private Rle chosen(Click click, Optional<Rle> earlier, int choice) {
         List<Proposal> proposals = List.of(proposal(RIDER, 0.95f), proposal(HORSE, 0.9f), proposal(BOTH, 0.92f));
-        return new ClickChoice(new Answers(proposals, frame -> true), crops, SIDE, SIDE)
+        return new ClickChoice(new Answers(proposals, frame -> true), SIDE, SIDE)
                 .first(0, List.of(click), List.of(), earlier, choice)
                 .orElseThrow()
                 .mask();
@@ -62,7 +62,7 @@ class ClicksTest {
     @Test
     void aBoxMeansTheAnswerThatFillsItFromWhicheverCornerItIsDrawn() {
         List<Proposal> proposals = List.of(proposal(RIDER, 0.95f), proposal(HORSE, 0.9f), proposal(BOTH, 0.92f));
-        ClickChoice choice = new ClickChoice(new Answers(proposals, frame -> true), crops, SIDE, SIDE);
+        ClickChoice choice = new ClickChoice(new Answers(proposals, frame -> true), SIDE, SIDE);
         List<Click> box = List.of(new Click(0.98f, 0.98f, true), new Click(0.02f, 0.35f, true));
         assertThat(choice.first(0, List.of(), box, Optional.empty(), 0)
                         .orElseThrow()
@@ -107,7 +107,7 @@ class ClicksTest {
     private List<Integer> visited(int from, FrameRange range, IntPredicate seen) {
         SamMask seed = drawn(from, HORSE);
         Propagation propagation =
-                new Propagation(new ObjectSearch(new Answers(List.of(), seen), crops), seed, seed, range);
+                new Propagation(new ObjectFollower(new Answers(List.of(), seen), crops, seed), seed, range);
         assertThat(propagation.remaining()).isEqualTo(range.size());
         List<Integer> frames = new ArrayList<>();
         while (propagation.remaining() > 0) {

@@ -34,7 +34,7 @@ class ProposalVoteTest {
     @Test
     void aHorseWinsOverHorseAndRiderWhichOnlyTheBoxProposes() {
         Rle horse = rectangle(30, 70, 90, 100);
-        Rle both = Rle.merge(List.of(PERSON, horse), false);
+        Rle both = PERSON.or(horse);
         ProposalVote vote = vote(both);
         vote.add(List.of(proposal(horse, 0.85f)), 0.6);
         vote.add(List.of(proposal(PERSON, 0.85f)), 0.4);

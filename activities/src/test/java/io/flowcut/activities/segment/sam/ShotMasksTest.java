@@ -61,7 +61,7 @@ class ShotMasksTest {
             return objects.stream()
                     .map(object -> in(crop, object))
                     .filter(mask -> mask.iou(asked) > (prompt.labels().length == 1 ? 0 : 0.2))
-                    .reduce((one, other) -> Rle.merge(List.of(one, other), false))
+                    .reduce(Rle::or)
                     .map(mask -> Rectangles.proposal(mask, 0.9f))
                     .stream()
                     .toList();

@@ -23,7 +23,7 @@ class VideoIdsTest {
     @TempDir
     Path output;
 
-    private final FileSystem files = new DiskFiles(false);
+    private final FileSystem files = DiskFiles.FAST;
 
     /** The ids of videos below a folder, in an output folder that remembers those of earlier calls. */
     private List<String> label(String input, String... paths) {

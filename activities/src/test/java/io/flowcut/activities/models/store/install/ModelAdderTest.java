@@ -48,7 +48,7 @@ class ModelAdderTest {
     @BeforeEach
     void open() {
         cache = new ModelCache(work.resolve("cache"));
-        adder = adder(new DiskFiles(false));
+        adder = adder(DiskFiles.FAST);
     }
 
     private ModelAdder adder(FileSystem files) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** The time since a person last needed the CPU. Background work waits for a pause. Thread-safe. */
-final class Quiet {
+final class IdleTimer {
     private int busy;
     private long last = System.nanoTime();
 
@@ -23,7 +23,7 @@ final class Quiet {
         last = System.nanoTime();
     }
 
-    synchronized boolean hasLasted(Duration time) {
+    synchronized boolean isIdleFor(Duration time) {
         return busy == 0 && System.nanoTime() - last >= time.toNanos();
     }
 }

@@ -3,18 +3,18 @@ package io.flowcut.activities.output;
 import io.flowcut.activities.objects.LabelMap;
 
 /**
- * Grey pictures that say how much of each pixel an object covers, as tools with smooth or feathered edges write them: one object, not
+ * Grey images that say how much of each pixel an object covers, as tools with smooth or feathered edges write them: one object, not
  * one for each grey.
  */
-final class SoftMask {
+final class FeatheredMask {
     /** Lower levels are labels before they are edges; more objects hardly anybody labels in grey. */
     private static final int MOST_LABELS = 20;
 
     private static final int HALF = 128;
 
-    private SoftMask() {}
+    private FeatheredMask() {}
 
-    /** Whether the greys of a picture are edges. Labels fill areas; the levels of an edge change from pixel to pixel. */
+    /** Whether the greys of an image are edges. Labels fill areas; the levels of an edge change from pixel to pixel. */
     static boolean isSoft(LabelMap map) {
         int greys = 0;
         int even = 0;
@@ -47,17 +47,13 @@ final class SoftMask {
         return false;
     }
 
-    /** -1 outside of the picture. */
+    /** -1 outside of the image. */
     private static int level(LabelMap map, int x, int y) {
         return x < 0 || y < 0 || x >= map.width() || y >= map.height() ? -1 : map.labels()[y * map.width() + x] & 0xff;
     }
 
     /** Label 1 where the object covers half of a pixel or more. */
     static LabelMap harden(LabelMap map) {
-        byte[] labels = new byte[map.labels().length];
-        for (int i = 0; i < labels.length; i++) {
-            labels[i] = (byte) ((map.labels()[i] & 0xff) >= HALF ? 1 : 0);
-        }
-        return new LabelMap(map.width(), map.height(), labels);
+        return map.relabelled(level -> level >= HALF ? 1 : 0);
     }
 }

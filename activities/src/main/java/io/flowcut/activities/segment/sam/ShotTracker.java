@@ -11,13 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 
 /**
  * Finds the objects of a shot and tracks them through its key frames, the surest prompt first. What an object covers is taken from all prompts.
  * So tracks that were pieces of it go, and what is left of a track that held two objects prompts the second. Not thread-safe.
  */
-final class ObjectTracker {
+final class ShotTracker {
     /** Frames from one key frame to the next. */
     private static final int STRIDE = 4;
 
@@ -38,16 +37,16 @@ final class ObjectTracker {
 
     private final Segmenter segmenter;
     private final Crops crops;
-    private final ObjectSearch search;
+
     private final Shot shot;
     private final NavigableSet<Integer> keys = new TreeSet<>();
 
-    ObjectTracker(Segmenter segmenter, Crops crops, Shot shot) {
+    ShotTracker(Segmenter segmenter, Crops crops, Shot shot) {
         this.segmenter = segmenter;
         this.crops = crops;
-        search = new ObjectSearch(segmenter, crops);
+
         this.shot = shot;
-        int frames = shot.pictures().size();
+        int frames = shot.images().size();
         // Counted in the video, so that the frames with objectness are among them.
         for (int frame = Math.floorMod(-shot.first(), STRIDE); frame < frames; frame += STRIDE) {
             keys.add(frame);
@@ -83,11 +82,11 @@ final class ObjectTracker {
                 prompts.remove(0);
                 continue;
             }
-            TrackedObject object = new TrackedObject(prompt, seed.get().drawn());
+            TrackedObject object = new TrackedObject(prompt, seed.get().predicted());
             SamMask first = object.seed();
             if (!crops.showsWell(first.crop(), first.mask().box())) {
                 // The crop was chosen for the prompt, which may be a small piece of the object.
-                object.add(search.find(crops.of(first.frame(), first.mask().box()), first, List.of()));
+                object.add(follower(object).find(first.frame(), Optional.empty()));
             }
             // The two directions share no frame, so neither sees what the other one does.
             Concurrently.run(
@@ -115,7 +114,7 @@ final class ObjectTracker {
             return Optional.empty();
         }
         return new SeedChoice(segmenter, crops)
-                .process(prompt, frame -> Rle.merge(masks(prompts, frame), false), others)
+                .process(prompt, frame -> Rle.union(masks(prompts, frame)), others)
                 .filter(seed -> seed.support() >= LEAST_SUPPORT);
     }
 
@@ -127,39 +126,30 @@ final class ObjectTracker {
         return prompts.stream().flatMap(prompt -> prompt.at(frame).stream()).toList();
     }
 
+    private ObjectFollower follower(TrackedObject object) {
+        return new ObjectFollower(segmenter, crops, object.seed());
+    }
+
     private void follow(TrackedObject object, Set<Integer> frames, List<PromptTrack> prompts) {
-        SamMask recent = object.seed();
-        int missed = 0;
+        ObjectFollower follower = follower(object);
         for (int frame : frames) {
-            if (missed >= PATIENCE
-                    && prompts.stream().allMatch(prompt -> prompt.at(frame).isEmpty())) {
-                continue;
-            }
-            Optional<Box> last = missed == 0 ? Optional.of(recent.mask().box()) : Optional.empty();
-            Crop crop = Stream.concat(last.stream(), object.prompt().at(frame).map(Rle::box).stream())
-                    .reduce(Box::with)
-                    .map(expected -> crops.of(frame, expected))
-                    .orElseGet(() -> crops.whole(frame));
-            SamMask drawn = search.find(crop, object.seed(), List.of(recent));
-            object.add(drawn);
-            missed = drawn.isSeen() ? 0 : missed + 1;
-            if (drawn.isSeen()) {
-                recent = drawn;
+            if (!follower.isLostFor(PATIENCE) || !masks(prompts, frame).isEmpty()) {
+                object.add(follower.next(frame, object.prompt().at(frame).map(Rle::box)));
             }
         }
     }
 
     /**
-     * Draws an object in one more frame.
+     * Segments an object in one more frame.
      *
      * @param around masks at one or both sides that show it
      */
-    void drawBetween(TrackedObject object, int frame, List<SamMask> around) {
+    void segmentBetween(TrackedObject object, int frame, List<SamMask> around) {
         Box expected = around.stream()
-                .map(drawn -> drawn.mask().box())
+                .map(predicted -> predicted.mask().box())
                 .reduce(Box::with)
                 .orElseThrow();
-        object.add(search.in(crops.of(frame, expected), object.seed(), around));
+        object.add(follower(object).in(crops.of(frame, expected), around));
     }
 
     /**
@@ -169,14 +159,14 @@ final class ObjectTracker {
     private static double score(TrackedObject object, List<PromptTrack> prompts) {
         double scores = 0;
         double frames = 0;
-        for (SamMask drawn : object.seen()) {
+        for (SamMask predicted : object.seen()) {
             double covered = 0;
             double sum = 0;
             for (PromptTrack prompt : prompts) {
-                TrackMask mask = prompt.masks().get(drawn.frame());
+                TrackMask mask = prompt.masks().get(predicted.frame());
                 if (mask != null) {
-                    double share = Rle.intersection(mask.mask(), drawn.mask())
-                            / (double) drawn.mask().area();
+                    double share = Rle.intersection(mask.mask(), predicted.mask())
+                            / (double) predicted.mask().area();
                     covered += share;
                     sum += share * mask.score();
                 }
@@ -184,8 +174,8 @@ final class ObjectTracker {
             scores += sum / Math.max(COVERED, covered);
             frames += covered / Math.max(COVERED, covered);
         }
-        double predicted = object.seen().stream()
-                .mapToDouble(drawn -> drawn.proposal().score())
+        double predictedIou = object.seen().stream()
+                .mapToDouble(predicted -> predicted.proposal().score())
                 .average()
                 .orElse(0);
         // The root, because the score of a track is the square of that of its masks.
@@ -193,6 +183,8 @@ final class ObjectTracker {
                 ? 0
                 : Math.min(
                         1,
-                        scores * Math.sqrt(predicted / (frames * object.seen().size())));
+                        scores
+                                * Math.sqrt(
+                                        predictedIou / (frames * object.seen().size())));
     }
 }

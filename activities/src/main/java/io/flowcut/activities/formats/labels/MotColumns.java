@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * What the columns of MOT text mean, decided from all rows of all files. The first six are frame, identity, left, top, width and height.
  * Trackers and datasets use the others in different ways. Rows of MOTS have frame, identity, class, height, width and run lengths.
  */
-final class MotLayout {
+final class MotColumns {
     /** The class of ignored regions in MOTS. */
     static final int MOTS_IGNORED = 10;
 
@@ -30,7 +30,7 @@ final class MotLayout {
     private boolean scores;
     private int columns;
 
-    MotLayout(List<LabelFile> files, StepProgress progress) {
+    MotColumns(List<LabelFile> files, StepProgress progress) {
         // Until a row shows that column 7 is a flag, those with a 0 in it count too.
         SortedSet<Integer> flagged = new TreeSet<>();
         for (LabelFile file : files) {

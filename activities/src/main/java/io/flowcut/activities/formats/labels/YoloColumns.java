@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * box with keypoints. A confidence and an identity may follow, as Ultralytics' trackers and CVAT write them. One row cannot tell these apart:
  * a polygon may end with the coordinate 1, and so does that of track 1.
  */
-final class YoloLayout {
+final class YoloColumns {
     private static final Pattern KEYPOINT_SHAPE = Pattern.compile("(?m)^\\W*kpt_shape\\W+(\\d{1,4})\\W+([23])\\b");
     private static final Pattern WHOLE = Pattern.compile("\\d{1,9}");
 
@@ -48,7 +48,7 @@ final class YoloLayout {
     private final int keypoints;
 
     /** @param description the text of data.yaml; may be empty */
-    YoloLayout(List<LabelFile> files, String description, ReadOptions options, StepProgress progress) {
+    YoloColumns(List<LabelFile> files, String description, ReadOptions options, StepProgress progress) {
         for (LabelFile file : files) {
             NumberRow.forEach(file, this::note);
             progress.finished(0);

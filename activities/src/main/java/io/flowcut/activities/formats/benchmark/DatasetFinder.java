@@ -1,0 +1,277 @@
+package io.flowcut.activities.formats.benchmark;
+
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.classes.ClassFile;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.output.SafeNames;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the parts of a dataset on this machine. Where a layout is wrong, it throws a {@link FlowCutException} of type BadInput.
+ *
+ * <pre>
+ * YouTube-VIS    annotations.json, instances.json, SET.json or SET/instances.json, with JPEGImages beside it
+ * DAVIS          Annotations/480p/SEQ/FRAME.png or Annotations_unsupervised, JPEGImages/480p/SEQ, and ImageSets/2017/SET.txt
+ * PNG masks      SEQ/FRAME.png or SEQ/masks/FRAME.png
+ * MOTChallenge   SEQ/gt/gt.txt, gt/SEQ.txt, instances_txt/SEQ.txt, data/SEQ.txt or SEQ.txt
+ * </pre>
+ */
+public final class DatasetFinder {
+
+    /** The folder of the masks of DAVIS's unsupervised task. */
+    public static final String UNSUPERVISED = "Annotations_unsupervised";
+
+    /** That of its semi-supervised task, and of DAVIS-2017 Motion. */
+    public static final String SEMI_SUPERVISED = "Annotations";
+
+    private static final List<String> USUAL_SETS = List.of("train", "valid", "val", "test");
+    private static final List<String> YEARS = List.of("2017", "2019", "2016");
+    private static final String IN_SEQUENCE = "gt/gt.txt";
+    private static final List<String> CLASS_LISTS = List.of("classes.names", "labels.txt", "classes.txt", "obj.names");
+
+    private DatasetFinder() {}
+
+    /** Whether a path is what {@code flowcut label} wrote. */
+    public static boolean isLabels(Path path) {
+        return path.endsWith(OutputNames.ANNOTATIONS) || Files.isRegularFile(path.resolve(OutputNames.ANNOTATIONS));
+    }
+
+    /** Opens a YouTube-VIS file, or the folder of one, of DAVIS, or of masks. */
+    public static LabelledDataset open(Path path) {
+        return open(path, Optional.empty());
+    }
+
+    /** @param set the split of a dataset that has several, such as val; empty for the usual one */
+    public static LabelledDataset open(Path path, Optional<String> set) {
+        Path found = existing(path).toAbsolutePath().normalize();
+        Stream<String> ofSets = set.map(List::of).orElse(USUAL_SETS).stream()
+                .flatMap(name -> Stream.of(name + ".json", name + "/instances.json"));
+        Optional<Path> json = Files.isRegularFile(found)
+                ? Optional.of(found)
+                : fileIn(found, Stream.concat(Stream.of(OutputNames.ANNOTATIONS, "instances.json"), ofSets));
+        if (json.isPresent()) {
+            String name = json.get().getFileName().toString().replaceFirst("(?i)\\.json$", "");
+            return new VisDataset(
+                    VisFile.open(json.get()),
+                    folderIn(json.get().resolveSibling(""), "JPEGImages", name + "/JPEGImages"));
+        }
+        if (!isDavis(found) && !FrameFiles.of(found).isEmpty()) {
+            return new PngDataset(List.of(new Clip(found.getFileName().toString(), found)));
+        }
+        if (subfolders(found).isEmpty()) {
+            throw badInput(
+                    path.toString(), "no dataset; looked for a YouTube-VIS file, DAVIS, and folders of palette PNGs");
+        }
+        return new PngDataset(davis(found, UNSUPERVISED, set.orElse("val")));
+    }
+
+    /**
+     * The sequences of a DAVIS tree, or of a folder of sequence folders.
+     *
+     * @param annotations {@link #UNSUPERVISED} or {@link #SEMI_SUPERVISED}; where a tree has only one of the two, that is taken
+     * @param set the name of the list of sequences, such as val; a tree without lists is taken whole
+     */
+    public static List<Clip> davis(Path folder, String annotations, String set) {
+        return davis(folder, annotations, YEARS, List.of(set));
+    }
+
+    /** The same for the benchmark of 2016, which has lists of its own. Without a set, it takes train and val. */
+    public static List<Clip> davis2016(Path folder, Optional<String> set) {
+        return davis(folder, SEMI_SUPERVISED, List.of("2016"), set.map(List::of).orElse(List.of("train", "val")));
+    }
+
+    private static List<Clip> davis(Path folder, String annotations, List<String> years, List<String> sets) {
+        if (!Files.isDirectory(folder)) {
+            throw badInput(folder.toString(), "no such folder");
+        }
+        Path masks = masks(folder, annotations);
+        Optional<Path> images = inDavis(folder, "JPEGImages").map(DatasetFinder::resolution);
+        return inDavis(folder, "ImageSets")
+                .map(lists -> listed(lists, years, sets))
+                .orElseGet(() -> requireSome(masks, subfolders(masks)))
+                .stream()
+                .map(name ->
+                        new Clip(name, masks.resolve(name), images.map(all -> all.resolve(name)), Optional.empty()))
+                .toList();
+    }
+
+    /** All clips of a folder, whatever lists it has. In a DAVIS tree, the folder {@code Ignore} marks what does not count. */
+    public static List<Clip> clips(Path folder) {
+        Path masks = masks(folder, UNSUPERVISED);
+        List<String> names = subfolders(masks);
+        if (names.isEmpty()) {
+            throw badInput(folder.toString(), "no true masks; expected PNGs, or a folder of them for each clip");
+        }
+        return names.stream()
+                .map(name -> new Clip(
+                        name,
+                        folderIn(masks, name + "/masks").orElse(masks.resolve(name)),
+                        Optional.empty(),
+                        inDavis(folder, "Ignore/" + name)))
+                .toList();
+    }
+
+    private static boolean isDavis(Path folder) {
+        return folderIn(folder, SEMI_SUPERVISED, UNSUPERVISED).isPresent();
+    }
+
+    private static Optional<Path> inDavis(Path root, String name) {
+        return folderIn(root, name).filter(any -> isDavis(root));
+    }
+
+    /** The folder that holds a folder of masks for each sequence. */
+    private static Path masks(Path root, String annotations) {
+        return folderIn(root, annotations, SEMI_SUPERVISED, UNSUPERVISED)
+                .map(DatasetFinder::resolution)
+                .orElse(root);
+    }
+
+    private static Path resolution(Path folder) {
+        return folderIn(folder, "480p", "Full-Resolution").orElse(folder);
+    }
+
+    private static List<String> listed(Path lists, List<String> years, List<String> sets) {
+        List<String> names = sets.stream()
+                .flatMap(set -> fileIn(lists, years.stream().map(year -> year + "/" + set + ".txt")).stream())
+                .flatMap(list -> requireSome(list, lines(list)).stream())
+                .toList();
+        if (names.isEmpty()) {
+            throw badInput(
+                    lists.toString(),
+                    "no list " + String.join(".txt or ", sets) + ".txt below " + String.join(", ", years));
+        }
+        return names;
+    }
+
+    private static List<String> lines(Path list) {
+        try {
+            return Files.readAllLines(list).stream()
+                    .filter(line -> !line.isBlank())
+                    .map(line -> SafeNames.require(line.strip(), list.toString()))
+                    .toList();
+        } catch (IOException e) {
+            throw badInput(list.toString(), "cannot be read: " + e.getMessage());
+        }
+    }
+
+    private static List<String> requireSome(Path source, List<String> names) {
+        if (names.isEmpty()) {
+            throw badInput(source.toString(), "no sequence; expected a folder for each");
+        }
+        return names;
+    }
+
+    /** The text file or else the folder of PNG masks of each sequence of a tracking benchmark, by its name. */
+    public static Map<String, Path> groundTruth(Path path, boolean preferMasks) {
+        Map<String, Path> texts = motTexts(path);
+        if (texts.isEmpty() && !FrameFiles.of(path).isEmpty()) {
+            return Map.of(Location.of(path).name(), path);
+        }
+        if (!texts.isEmpty() && !(preferMasks && isDavis(path))) {
+            return texts;
+        }
+        if (subfolders(path).isEmpty()) {
+            throw badInput(
+                    path.toString(),
+                    "no ground truth; expected SEQ/gt/gt.txt, gt/SEQ.txt, SEQ.txt or Annotations/SEQ/FRAME.png");
+        }
+        return new TreeMap<>(clips(path).stream().collect(Collectors.toMap(Clip::name, Clip::masks)));
+    }
+
+    /** The files of MOTChallenge or MOTS text by the names of their sequences; empty where there are none. */
+    public static Map<String, Path> motTexts(Path path) {
+        Stream<Stream<Path>> single = Stream.of(
+                Stream.of(existing(path))
+                        .filter(file -> !Location.of(file).name().matches("(?is).*\\.json")),
+                fileIn(path, Stream.of(IN_SEQUENCE)).stream(),
+                FrameFiles.entries(path).flatMap(sequence -> fileIn(sequence, Stream.of(IN_SEQUENCE)).stream()));
+        return Stream.concat(
+                        single, Stream.of("gt", "instances_txt", "data", "").map(name -> textsIn(path.resolve(name))))
+                .<Map<String, Path>>map(files -> files.filter(Files::isRegularFile)
+                        .collect(Collectors.toMap(
+                                DatasetFinder::sequenceName, file -> file, (one, other) -> one, TreeMap::new)))
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElse(Map.of());
+    }
+
+    private static Stream<Path> textsIn(Path folder) {
+        return FrameFiles.entries(folder)
+                .filter(file ->
+                        Location.of(file).name().matches("(?is)(?!(labels|classes|readme|license)\\.txt$).*\\.txt"));
+    }
+
+    private static String sequenceName(Path file) {
+        Location place = Location.of(file);
+        return file.toAbsolutePath()
+                        .normalize()
+                        .toString()
+                        .toLowerCase(Locale.ROOT)
+                        .endsWith("/" + IN_SEQUENCE)
+                ? place.parent().parent().name()
+                : Location.stem(place.name());
+    }
+
+    /** Whether a file lies in a sequence with the seqinfo.ini that TrackEval asks for. */
+    public static boolean hasSequenceInfo(Path file) {
+        Path sequence = file.toAbsolutePath().resolveSibling("..").normalize();
+        return Files.isRegularFile(file)
+                && fileIn(sequence, Stream.of("seqinfo.ini")).isPresent();
+    }
+
+    /** The class list beside a sequence's file, or above it in the folder that the user named; empty where there is none. */
+    public static List<String> motClasses(Path file, Path root) {
+        Path beside = file.toAbsolutePath().normalize().resolveSibling("");
+        Path top = root.toAbsolutePath().normalize();
+        return Stream.iterate(
+                        beside,
+                        folder -> folder != null && (folder.equals(beside) || folder.startsWith(top)),
+                        Path::getParent)
+                .flatMap(folder -> filesIn(folder, CLASS_LISTS.stream()))
+                .filter(list -> list.toFile().length() > 0)
+                .findFirst()
+                .map(list -> ClassFile.names(DiskFiles.FAST, list.toString()))
+                .orElse(List.of());
+    }
+
+    private static Path existing(Path path) {
+        if (!Files.exists(path)) {
+            throw badInput(path.toString(), "no such file or folder");
+        }
+        return path;
+    }
+
+    /** Those of some files that are there, in any case. */
+    private static Stream<Path> filesIn(Path folder, Stream<String> names) {
+        return names.map(folder::resolve).map(FrameFiles::inAnyCase).filter(Files::isRegularFile);
+    }
+
+    private static Optional<Path> fileIn(Path folder, Stream<String> names) {
+        return filesIn(folder, names).findFirst();
+    }
+
+    private static Optional<Path> folderIn(Path folder, String... names) {
+        return Stream.of(names).map(folder::resolve).filter(Files::isDirectory).findFirst();
+    }
+
+    private static List<String> subfolders(Path folder) {
+        return FrameFiles.entries(folder)
+                .filter(Files::isDirectory)
+                .map(entry -> entry.getFileName().toString())
+                .sorted()
+                .toList();
+    }
+}

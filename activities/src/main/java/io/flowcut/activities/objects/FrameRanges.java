@@ -1,0 +1,51 @@
+package io.flowcut.activities.objects;
+
+import io.flowcut.workflows.video.FrameRange;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Sets of frames as lists of ranges, such as the frames of a video that are complete. */
+public final class FrameRanges {
+
+    private FrameRanges() {}
+
+    public static boolean contain(List<FrameRange> ranges, int frame) {
+        return ranges.stream().anyMatch(range -> range.first() <= frame && frame < range.end());
+    }
+
+    /** What the ranges have from the frame {@code first} to before {@code end}. */
+    public static List<FrameRange> within(List<FrameRange> ranges, int first, int end) {
+        return ranges.stream()
+                .filter(range -> range.first() < end && first < range.end())
+                .map(range -> new FrameRange(Math.max(range.first(), first), Math.min(range.end(), end)))
+                .toList();
+    }
+
+    /** The frames of both. They are ascending, and no two touch. */
+    public static List<FrameRange> with(List<FrameRange> ranges, List<FrameRange> added) {
+        return combined(ranges, added, BitSet::or);
+    }
+
+    public static List<FrameRange> without(List<FrameRange> ranges, List<FrameRange> removed) {
+        return combined(ranges, removed, BitSet::andNot);
+    }
+
+    private static List<FrameRange> combined(
+            List<FrameRange> ranges, List<FrameRange> others, BiConsumer<BitSet, BitSet> rule) {
+        BitSet frames = frames(ranges);
+        rule.accept(frames, frames(others));
+        List<FrameRange> runs = new ArrayList<>();
+        for (int first = frames.nextSetBit(0); first >= 0; first = frames.nextSetBit(frames.nextClearBit(first))) {
+            runs.add(new FrameRange(first, frames.nextClearBit(first)));
+        }
+        return runs;
+    }
+
+    private static BitSet frames(List<FrameRange> ranges) {
+        BitSet frames = new BitSet();
+        ranges.forEach(range -> frames.set(range.first(), range.end()));
+        return frames;
+    }
+}
