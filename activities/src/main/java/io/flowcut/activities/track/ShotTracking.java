@@ -2,12 +2,14 @@ package io.flowcut.activities.track;
 
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.FrameObjectsCodec;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
@@ -15,6 +17,7 @@ import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -68,8 +71,10 @@ final class ShotTracking implements AutoCloseable {
         if (rules.keyFrames()) {
             fromKeyFrames(shot, progress);
         } else {
-            fromAllFrames(shot, progress)
-                    .forEach(track -> view.inWhole(track, shot.first(), spill).ifPresent(found::add));
+            List<Track> tracks = rules.input() == TrackingRules.Input.IDENTIFIED
+                    ? byIdentity(shot, progress)
+                    : fromAllFrames(shot, progress);
+            tracks.forEach(track -> view.inWhole(track, shot.first(), spill).ifPresent(found::add));
         }
     }
 
@@ -100,6 +105,22 @@ final class ShotTracking implements AutoCloseable {
             progress.finished(t + 1);
         }
         return builder.finish();
+    }
+
+    private List<Track> byIdentity(FrameRange shot, StepProgress progress) {
+        FrameObjectsCodec codec = new FrameObjectsCodec();
+        TrackSheet sheet = new TrackSheet(spill);
+        for (int t = shot.first(); t < shot.end(); t++) {
+            for (FrameObject object : usable(codec.decode(records.next())).objects()) {
+                int number = Objects.requireNonNull(object.identity()).number();
+                sheet.add(number, null, new TrackMask(t - shot.first(), object.mask(), object.score()));
+            }
+            progress.finished(t + 1);
+        }
+        int fewest = Math.min(config.minTrackFrames(), shot.size() / 2);
+        return sheet.tracks().stream()
+                .filter(track -> track.masks().size() >= fewest && track.score() >= config.minTrackScore())
+                .toList();
     }
 
     private void fromKeyFrames(FrameRange shot, StepProgress progress) {

@@ -10,6 +10,7 @@ import io.flowcut.workflows.config.MatchingConfig;
  */
 public record TrackingRules(Input input, int scorePower, boolean joinsParts) {
     public static final TrackingRules EVERY_FRAME = new TrackingRules(Input.EVERY_FRAME, 1, false);
+    public static final TrackingRules IDENTIFIED = new TrackingRules(Input.IDENTIFIED, 1, false);
     public static final TrackingRules KEY_FRAMES = new TrackingRules(Input.KEY_FRAMES, 1, false);
     public static final TrackingRules PROMPTS = new TrackingRules(Input.PROMPTS, 1, false);
 
@@ -17,6 +18,8 @@ public record TrackingRules(Input input, int scorePower, boolean joinsParts) {
     public enum Input {
         /** Disjoint masks in every frame. */
         EVERY_FRAME,
+        /** The same, each with an identity that holds for its shot. They need no matching, and no flow is read. */
+        IDENTIFIED,
         /** Masks that may overlap, in some frames. The tracker fills the frames between them. */
         KEY_FRAMES,
         /** The same from a person, so that none is left out. */
@@ -32,7 +35,7 @@ public record TrackingRules(Input input, int scorePower, boolean joinsParts) {
     }
 
     public boolean keyFrames() {
-        return input != Input.EVERY_FRAME;
+        return input == Input.KEY_FRAMES || prompts();
     }
 
     public boolean prompts() {

@@ -181,7 +181,7 @@ public final class VideoMatching {
                         progress);
             }
             List<Track> tracks = tracking.finish();
-            Counts counts = rules.keyFrames()
+            Counts counts = rules.input() != TrackingRules.Input.EVERY_FRAME
                     ? pair(video, tracks, shots, config, writer, progress)
                     : new Counts(tracking.masks(), tracks.size(), writer.count());
             // What the tracks were made from is kept as long as they are.

@@ -1,0 +1,187 @@
+package io.flowcut.activities.propose.fixed;
+
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/** Pixels of a frame with their colours: one object, or several that touch. Not empty, and immutable. */
+final class Blob {
+    private static final int CHANNELS = PlanarImage.CHANNELS;
+
+    private final short[] columns;
+    private final short[] rows;
+    private final byte[] colours;
+    private final Box box;
+    private final Ellipse ellipse;
+
+    private Blob(short[] columns, short[] rows, byte[] colours) {
+        this.columns = columns;
+        this.rows = rows;
+        this.colours = colours;
+        int left = Integer.MAX_VALUE;
+        int top = Integer.MAX_VALUE;
+        int right = 0;
+        int bottom = 0;
+        Ellipse.Moments moments = new Ellipse.Moments();
+        for (int i = 0; i < columns.length; i++) {
+            left = Math.min(left, columns[i]);
+            top = Math.min(top, rows[i]);
+            right = Math.max(right, columns[i] + 1);
+            bottom = Math.max(bottom, rows[i] + 1);
+            moments.add(columns[i], rows[i], 1);
+        }
+        box = Box.between(left, top, right, bottom);
+        ellipse = moments.ellipse();
+    }
+
+    /** @param mask covers the box; its pixels lie in the frame */
+    static Blob of(Plane mask, Box box, PlanarImage frame) {
+        int[] inside =
+                IntStream.range(0, mask.values().length).filter(mask::has).toArray();
+        short[] columns = new short[inside.length];
+        short[] rows = new short[inside.length];
+        byte[] colours = new byte[CHANNELS * inside.length];
+        int width = frame.size().width();
+        for (int i = 0; i < inside.length; i++) {
+            columns[i] = (short) (box.left() + inside[i] % box.width());
+            rows[i] = (short) (box.top() + inside[i] / box.width());
+            for (int channel = 0; channel < CHANNELS; channel++) {
+                colours[CHANNELS * i + channel] = frame.plane(channel).values()[rows[i] * width + columns[i]];
+            }
+        }
+        return new Blob(columns, rows, colours);
+    }
+
+    /** Those of its pixels, by their numbers, that pass a test. */
+    Optional<Blob> part(IntPredicate inside) {
+        int[] kept = IntStream.range(0, area()).filter(inside).toArray();
+        short[] keptColumns = new short[kept.length];
+        short[] keptRows = new short[kept.length];
+        byte[] keptColours = new byte[CHANNELS * kept.length];
+        for (int i = 0; i < kept.length; i++) {
+            keptColumns[i] = columns[kept[i]];
+            keptRows[i] = rows[kept[i]];
+            System.arraycopy(colours, CHANNELS * kept[i], keptColours, CHANNELS * i, CHANNELS);
+        }
+        return kept.length == 0 ? Optional.empty() : Optional.of(new Blob(keptColumns, keptRows, keptColours));
+    }
+
+    int area() {
+        return columns.length;
+    }
+
+    int x(int pixel) {
+        return columns[pixel];
+    }
+
+    int y(int pixel) {
+        return rows[pixel];
+    }
+
+    int colour(int pixel, int channel) {
+        return colours[CHANNELS * pixel + channel] & 0xff;
+    }
+
+    Box box() {
+        return box;
+    }
+
+    Ellipse ellipse() {
+        return ellipse;
+    }
+
+    double[] meanColour() {
+        double[] mean = new double[CHANNELS];
+        for (int i = 0; i < colours.length; i++) {
+            mean[i % CHANNELS] += colours[i] & 0xff;
+        }
+        Arrays.setAll(mean, channel -> mean[channel] / area());
+        return mean;
+    }
+
+    /** The mean square of the difference between the channels of a pixel and those of a colour. */
+    double colourDistance(int pixel, double[] colour) {
+        double sum = 0;
+        for (int channel = 0; channel < CHANNELS; channel++) {
+            double difference = colour(pixel, channel) - colour[channel];
+            sum += difference * difference;
+        }
+        return sum / CHANNELS;
+    }
+
+    /** Its mean colour less that of an image at the same place. */
+    double[] offset(PlanarImage ground) {
+        double[] offset = meanColour();
+        for (int channel = 0; channel < CHANNELS; channel++) {
+            offset[channel] -= (double) sum(ground.plane(channel)) / area();
+        }
+        return offset;
+    }
+
+    static double length(double[] vector) {
+        return Math.sqrt(Arrays.stream(vector).map(value -> value * value).sum());
+    }
+
+    /** The distance from a point to its nearest pixel. */
+    double gap(double x, double y) {
+        double least = Double.POSITIVE_INFINITY;
+        for (int i = 0; i < area(); i++) {
+            least = Math.min(least, (columns[i] - x) * (columns[i] - x) + (rows[i] - y) * (rows[i] - y));
+        }
+        return Math.sqrt(least);
+    }
+
+    int pixelsIn(Plane mask) {
+        return (int) sum(mask);
+    }
+
+    long sum(Plane plane) {
+        long sum = 0;
+        for (int i = 0; i < area(); i++) {
+            sum += plane.at(rows[i] * plane.width() + columns[i]);
+        }
+        return sum;
+    }
+
+    void paint(Plane mask) {
+        paint(mask, 1);
+    }
+
+    void paint(Plane plane, int value) {
+        for (int i = 0; i < area(); i++) {
+            plane.values()[rows[i] * plane.width() + columns[i]] = (byte) value;
+        }
+    }
+
+    /** Its mask in a frame that may be larger than its own. The outline is interpolated, and masks that were disjoint stay so. */
+    Rle mask(FrameSize own, FrameSize frame) {
+        Box padded = box.grown(2, 2);
+        float[] inside = new float[(int) padded.area()];
+        for (int i = 0; i < area(); i++) {
+            inside[(rows[i] - padded.top()) * padded.width() + columns[i] - padded.left()] = 1;
+        }
+        double across = (double) frame.width() / own.width();
+        double down = (double) frame.height() / own.height();
+        Box large = box.scaled(across, down);
+        BinaryMask mask = BinaryMask.empty(large.width(), large.height());
+        for (int row = 0, i = 0; row < large.height(); row++) {
+            double y = Math.max(0, Math.min(own.height() - 1, (large.top() + row + 0.5) / down - 0.5)) - padded.top();
+            for (int column = 0; column < large.width(); column++, i++) {
+                double x = Math.max(0, Math.min(own.width() - 1, (large.left() + column + 0.5) / across - 0.5))
+                        - padded.left();
+                int at = ((int) y) * padded.width() + (int) x;
+                int below = at + padded.width();
+                double upper = inside[at] + (x - (int) x) * (inside[at + 1] - inside[at]);
+                double lower = inside[below] + (x - (int) x) * (inside[below + 1] - inside[below]);
+                mask.pixels()[i] = (byte) (upper + (y - (int) y) * (lower - upper) > 0.5 ? 1 : 0);
+            }
+        }
+        return new BoxedMask(large, mask).inFrame(frame.width(), frame.height());
+    }
+}

@@ -1,0 +1,104 @@
+package io.flowcut.activities.propose.fixed;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Divides a blob among the bodies that are expected in it. They are a mixture of Gaussians in place and colour, which expectation
+ * maximisation moves and turns. Each keeps its shape and its share of the area, so that none shrinks to the tail of another.
+ */
+final class BlobDivision {
+    private static final int ROUNDS = 8;
+
+    /** The mixture is fitted to about so many pixels of each body, at most. */
+    private static final int FITTED = 300;
+
+    private static final int FEWEST_PIXELS = 4;
+
+    private final Blob blob;
+    private final List<Body> bodies;
+    private final Ellipse[] ellipses;
+    private final double variance;
+
+    /** Added to the costs of a body that has too many pixels. */
+    private final double[] handicaps;
+
+    private BlobDivision(Blob blob, List<Body> bodies) {
+        this.blob = blob;
+        this.bodies = bodies;
+        ellipses = bodies.stream().map(Body::expected).toArray(Ellipse[]::new);
+        variance = bodies.stream().mapToDouble(Body::variance).average().orElseThrow();
+        handicaps = new double[bodies.size()];
+    }
+
+    /** The part of each body, if it gets one. */
+    static List<Optional<Blob>> of(Blob blob, List<Body> bodies) {
+        if (bodies.size() == 1) {
+            return List.of(Optional.of(blob));
+        }
+        BlobDivision division = new BlobDivision(blob, bodies);
+        for (int round = 0; round < ROUNDS; round++) {
+            division.fit();
+        }
+        double[] costs = new double[bodies.size()];
+        int[] owners = new int[blob.area()];
+        Arrays.setAll(owners, pixel -> division.cheapest(pixel, costs));
+        return IntStream.range(0, bodies.size())
+                .mapToObj(
+                        body -> blob.part(pixel -> owners[pixel] == body).filter(part -> part.area() >= FEWEST_PIXELS))
+                .toList();
+    }
+
+    /** Cuts a blob across its longer axis into equal parts, for objects that were never seen apart. */
+    static List<Blob> evenly(Blob blob, int parts) {
+        Ellipse axis = blob.ellipse();
+        double[] along = new double[blob.area()];
+        Arrays.setAll(along, pixel -> blob.x(pixel) * axis.cos() + blob.y(pixel) * axis.sin());
+        double[] sorted = Arrays.stream(along).sorted().toArray();
+        return IntStream.range(0, parts)
+                .mapToObj(part -> blob.part(pixel -> along[pixel] >= sorted[part * sorted.length / parts]
+                        && (part == parts - 1 || along[pixel] < sorted[(part + 1) * sorted.length / parts])))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private void fit() {
+        Ellipse.Moments[] moments = new Ellipse.Moments[bodies.size()];
+        Arrays.setAll(moments, body -> new Ellipse.Moments());
+        double[] costs = new double[bodies.size()];
+        int stride = 1 + blob.area() / (FITTED * bodies.size());
+        for (int pixel = 0; pixel < blob.area(); pixel += stride) {
+            double least = costs[cheapest(pixel, costs)];
+            double sum = 0;
+            for (int body = 0; body < costs.length; body++) {
+                costs[body] = Math.exp((least - costs[body]) / 2);
+                sum += costs[body];
+            }
+            for (int body = 0; body < costs.length; body++) {
+                moments[body].add(blob.x(pixel), blob.y(pixel), stride * costs[body] / sum);
+            }
+        }
+        double areas = bodies.stream().mapToDouble(Body::area).sum();
+        for (int body = 0; body < costs.length; body++) {
+            double due = blob.area() * bodies.get(body).area() / areas;
+            handicaps[body] += 2 * Math.log((moments[body].weight() + 1) / due);
+            if (moments[body].weight() >= FEWEST_PIXELS) {
+                ellipses[body] = ellipses[body].following(moments[body].ellipse());
+            }
+        }
+    }
+
+    /** Fills in the cost of a pixel for each body, and returns the body with the least. */
+    private int cheapest(int pixel, double[] costs) {
+        int best = 0;
+        for (int body = 0; body < costs.length; body++) {
+            costs[body] = ellipses[body].distance(blob.x(pixel), blob.y(pixel))
+                    + blob.colourDistance(pixel, bodies.get(body).colour()) / variance
+                    + handicaps[body];
+            best = costs[body] < costs[best] ? body : best;
+        }
+        return best;
+    }
+}

@@ -1,0 +1,95 @@
+package io.flowcut.activities.propose.fixed;
+
+import io.flowcut.activities.flow.Median;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * What subtraction finds in one frame of a sample, in the numbers that {@link FixedCamera} judges.
+ *
+ * @param changed the pixels that differ from the background
+ * @param explained those of them in or beside a blob
+ * @param residue the difference that 2% of the other pixels exceed
+ * @param differences their sum over the blobs
+ * @param coherent the pixels of the blobs, each weighted by how much its blob differs from the ground in one direction of colour
+ */
+record Evidence(List<Blob> blobs, int changed, int explained, int residue, double differences, double coherent) {
+    /** Pixels beside a blob that count as explained by it. */
+    private static final int BESIDE = 3;
+
+    static Evidence of(Subtraction.Found found, Levels levels) {
+        Plane difference = found.difference();
+        Plane objects = Plane.empty(difference.width(), difference.height());
+        double differences = 0;
+        double coherent = 0;
+        for (Blob blob : found.blobs()) {
+            blob.paint(objects);
+            differences += blob.sum(difference);
+            coherent += blob.area() * coherence(blob, found.background());
+        }
+        Plane near = objects.dilated(BESIDE);
+        Plane faint = difference.above(levels.faint());
+        int changed = 0;
+        int explained = 0;
+        for (int i = 0; i < near.values().length; i++) {
+            changed += faint.at(i);
+            explained += faint.at(i) & near.at(i);
+        }
+        int residue = difference.quantile(0.98, near.inverted().above(254));
+        return new Evidence(found.blobs(), changed, explained, residue, differences, coherent);
+    }
+
+    /** The length of a blob's mean difference from the background, relative to the mean length of its differences. */
+    private static double coherence(Blob blob, PlanarImage background) {
+        int width = background.size().width();
+        double lengths = 0;
+        for (int i = 0; i < blob.area(); i++) {
+            int squares = 0;
+            for (int channel = 0; channel < PlanarImage.CHANNELS; channel++) {
+                int difference =
+                        blob.colour(i, channel) - background.plane(channel).at(blob.y(i) * width + blob.x(i));
+                squares += difference * difference;
+            }
+            lengths += Math.sqrt(squares);
+        }
+        return Blob.length(blob.offset(background)) * blob.area() / Math.max(1, lengths);
+    }
+
+    double pixels() {
+        return blobs.stream().mapToDouble(Blob::area).sum();
+    }
+
+    static FixedCamera.Verdict verdict(List<Evidence> frames) {
+        List<Blob> blobs =
+                frames.stream().flatMap(frame -> frame.blobs.stream()).toList();
+        if (blobs.isEmpty()) {
+            return FixedCamera.Verdict.NOTHING;
+        }
+        Function<ToDoubleFunction<Evidence>, Double> sum =
+                value -> frames.stream().mapToDouble(value).sum();
+        double pixels = sum.apply(Evidence::pixels);
+        double middle = Examples.area(blobs, 0.5);
+        double single = blobs.stream()
+                .mapToDouble(blob -> Math.abs(Math.log(blob.area() / middle)) * blob.area() / pixels)
+                .sum();
+        double[] totals = frames.stream()
+                .mapToDouble(Evidence::pixels)
+                .filter(total -> total > 0)
+                .toArray();
+        double usual = Median.of(totals);
+        double together = Arrays.stream(totals)
+                        .map(total -> Math.abs(Math.log(total / usual)))
+                        .sum()
+                / totals.length;
+        return FixedCamera.Verdict.of(
+                (double) blobs.size() / frames.size(),
+                sum.apply(Evidence::explained) / sum.apply(Evidence::changed),
+                Median.of(frames.stream().mapToDouble(Evidence::residue).toArray())
+                        * pixels
+                        / sum.apply(Evidence::differences),
+                1 - sum.apply(Evidence::coherent) / pixels,
+                Math.sqrt(single * together));
+    }
+}

@@ -1,0 +1,165 @@
+package io.flowcut.activities.propose.fixed;
+
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Finds the objects that lie in the median of a sample, because they never leave their place. */
+final class RestingObjects {
+    /** Grey levels from one threshold to the next. */
+    private static final int STEP = 8;
+
+    /** The share of a resting object's outline that stirs, at least. */
+    private static final double STIRRING = 0.7;
+
+    /** An outline stirs where it recedes by this share of its height, which is a fraction of a pixel. */
+    private static final double RECEDING = 0.05;
+
+    /** How many times more the outline changes than the surroundings. Where things pass over a pattern, both change alike. */
+    private static final double CALM = 2.5;
+
+    private static final int FEWEST_PIXELS = 20;
+
+    /** The largest share of the frame. Larger regions are the arena. */
+    private static final double LARGEST = 1 / 8.0;
+
+    /** Regions below this share of the clearest one are the bedding that it moves. */
+    private static final double SMALLEST = 0.2;
+
+    /** Channels that differ by less show a grey image. */
+    private static final int GREY = 12;
+
+    private RestingObjects() {}
+
+    /** @param clarity the height of its outline times its thickness */
+    private record Candidate(Blob blob, double clarity) {}
+
+    /**
+     * An animal at rest breathes and shifts. So it is a region of the median, lighter or darker than its surroundings, whose outline stirs
+     * while these are calm. Of the thresholds that give such a region, the one with the clearest outline counts.
+     */
+    static List<Blob> stirring(Sample sample, Plane activity, Levels levels) {
+        PlanarImage median = sample.median();
+        boolean grey = median.plane(0).difference(median.plane(2)).quantile(0.999) < GREY;
+        List<Candidate> candidates = new ArrayList<>();
+        for (int channel : grey ? List.of(1) : List.of(0, 1, 2)) {
+            Plane plane = median.plane(channel);
+            candidates.addAll(lighter(plane, sample.dark().plane(channel), median, activity, levels));
+            candidates.addAll(
+                    lighter(plane.inverted(), sample.light().plane(channel).inverted(), median, activity, levels));
+        }
+        candidates.sort(Comparator.comparingDouble(Candidate::clarity).reversed());
+        List<Blob> found = new ArrayList<>();
+        Plane taken = Plane.empty(median.size().width(), median.size().height());
+        for (Candidate candidate : candidates) {
+            Blob blob = candidate.blob();
+            if (10 * blob.pixelsIn(taken) < blob.area()
+                    && (found.isEmpty() || blob.area() > SMALLEST * found.get(0).area())) {
+                found.add(blob);
+                blob.paint(taken);
+            }
+        }
+        return found;
+    }
+
+    private static List<Candidate> lighter(
+            Plane median, Plane dark, PlanarImage colours, Plane activity, Levels levels) {
+        Plane usual = median.smoothed();
+        Plane least = dark.smoothed();
+        Plane edges = usual.edges(2);
+        Plane stirs =
+                usual.where(i -> usual.at(i) - least.at(i) > Math.max(levels.floor() / 2, RECEDING * edges.at(i)));
+        Plane solid = usual.opened(2);
+        Plane inner = solid.eroded(1);
+        int[] slopes = IntStream.range(0, usual.values().length)
+                .filter(i -> (solid.at(i) - 1) / STEP > (inner.at(i) - 1) / STEP)
+                .toArray();
+        List<Candidate> candidates = new ArrayList<>();
+        for (int level = STEP; level < 255; level += STEP) {
+            int threshold = level;
+            int[] outline = Arrays.stream(slopes)
+                    .filter(i -> solid.at(i) > threshold && inner.at(i) <= threshold)
+                    .toArray();
+            if (Arrays.stream(outline).filter(stirs::has).count() < FEWEST_PIXELS / 2) {
+                continue;
+            }
+            Regions regions = new Regions(solid.above(level));
+            double[] length = new double[regions.end()];
+            double[] stirring = new double[regions.end()];
+            double[] height = new double[regions.end()];
+            for (int pixel : outline) {
+                length[regions.at(pixel)]++;
+                stirring[regions.at(pixel)] += stirs.at(pixel);
+                height[regions.at(pixel)] += edges.at(pixel);
+            }
+            for (int region = 1; region < regions.end(); region++) {
+                int area = regions.area(region);
+                if (stirring[region] <= STIRRING * length[region]
+                        || area < FEWEST_PIXELS
+                        || area > LARGEST * usual.values().length
+                        || usual.cuts(regions.box(region))) {
+                    continue;
+                }
+                int margin = margin(area);
+                Box box = regions.box(region).grown(margin, margin).within(usual.all());
+                Plane mask = regions.mask(region, box);
+                Plane around = mask.dilated(margin);
+                int ground = usual.cut(box).quantile(0.5, around.difference(mask.dilated(1)));
+                int contrast = usual.cut(box).quantile(0.5, mask) - ground;
+                // A patch that darker objects cover gets darker than the ground; an object that leaves does not.
+                boolean recedes = least.cut(box).quantile(0.5, mask) >= ground - contrast / 2;
+                int within = activity.cut(box).quantile(0.5, mask.difference(mask.eroded(1)));
+                int without = activity.cut(box).quantile(0.5, around.difference(mask.dilated(margin - 1)));
+                if (contrast > levels.strong() && recedes && within > CALM * (without + 2)) {
+                    double clarity = height[region] / length[region] * area / length[region];
+                    candidates.add(new Candidate(Blob.of(mask, box, colours), clarity));
+                }
+            }
+        }
+        return candidates;
+    }
+
+    /** How far the surroundings of an object reach, in pixels. */
+    static int margin(int area) {
+        return Math.max(5, (int) (Math.sqrt(area) / 4));
+    }
+
+    /**
+     * What does not even stir is an object only if it looks like those that move: an island on plain ground, of their size, that differs
+     * from the ground as they do.
+     */
+    static List<Blob> motionless(PlanarImage background, Levels levels, Examples examples) {
+        Plane any = background.green();
+        double largest = examples.largest(background.size());
+        // OpenCV's median of bytes counts in 16 bits.
+        int radius = (int) Math.min(127, 1.5 * Math.sqrt(largest));
+        PlanarImage ground = background.map(plane -> plane.median(radius));
+        Plane difference = background.difference(ground).smoothed();
+        Plane marked = difference.above(levels.faint());
+        Regions regions = new Regions(marked.closed(2));
+        List<Blob> found = new ArrayList<>();
+        for (int region = 1; region < regions.end(); region++) {
+            int area = regions.area(region);
+            if (area < Math.max(FEWEST_PIXELS, examples.area() / 2)
+                    || area > largest
+                    || any.cuts(regions.box(region))) {
+                continue;
+            }
+            int margin = 2 * margin(area);
+            Box box = regions.box(region).grown(margin, margin).within(any.all());
+            Plane mask = regions.mask(region, box);
+            Blob blob = Blob.of(mask, box, background);
+            boolean alone = marked.cut(box).quantile(0.95, mask.dilated(margin).difference(mask)) == 0;
+            boolean clear = difference.cut(box).quantile(1, mask) > 2 * levels.strong();
+            if (alone
+                    && clear
+                    && examples.resemble(new Examples.Look(blob.ellipse(), blob.offset(ground)), background.size())) {
+                found.add(blob);
+            }
+        }
+        return found;
+    }
+}

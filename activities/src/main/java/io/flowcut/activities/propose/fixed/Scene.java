@@ -1,0 +1,60 @@
+package io.flowcut.activities.propose.fixed;
+
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.workflows.video.FrameRange;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.IntFunction;
+
+/** What a sample of a shot says about it: its background, what its objects are like, and how well subtraction finds them. */
+record Scene(Background background, Levels levels, Examples examples, FixedCamera.Verdict verdict) {
+    /** Compression alone changes the edges of a still image by nearly so many grey levels. */
+    private static final int LEAST_CONTRAST = 20;
+
+    /** Frames are worked on with at most so many pixels, or with the second number where objects are tiny. */
+    private static final int PIXELS = 400_000;
+
+    private static final int PIXELS_IF_TINY = 1_000_000;
+
+    /** In a longer shot, the light may change too much for one background. */
+    private static final int LONG = 1000;
+
+    /** @param read gives a frame of the video */
+    static Scene of(FrameRange shot, FrameSize frame, IntFunction<RgbImage> read) {
+
+        Scene whole = atFittingSize(shot, frame, read);
+        if (whole.verdict.suits() || shot.size() <= LONG) {
+            return whole;
+        }
+        int middle = shot.first() + shot.size() / 2;
+        Scene window = atFittingSize(new FrameRange(middle - LONG / 4, middle + LONG / 4), frame, read);
+        return window.verdict.suits() ? window : whole;
+    }
+
+    private static Scene atFittingSize(FrameRange range, FrameSize frame, IntFunction<RgbImage> read) {
+        FrameSize small = frame.withinPixels(PIXELS);
+        Scene scene = of(Sample.of(range, t -> PlanarImage.of(read.apply(t), small)));
+        if (small.equals(frame) || !scene.examples.areTiny(small)) {
+            return scene;
+        }
+        FrameSize large = frame.withinPixels(PIXELS_IF_TINY);
+        return of(Sample.of(range, t -> PlanarImage.of(read.apply(t), large)));
+    }
+
+    private static Scene of(Sample sample) {
+        Background background = Background.of(sample, 0);
+        Sample.Change change = sample.change(background.image());
+        Levels levels = new Levels(change.contrast(), change.noise());
+        Subtraction subtraction = new Subtraction(background, levels, 0);
+        // A hand or a flash may disturb one frame in twelve.
+        List<Evidence> frames = sample.frames().stream()
+                .map(frame -> Evidence.of(subtraction.process(frame), levels))
+                .sorted(Comparator.comparingInt(Evidence::changed))
+                .limit(sample.frames().size() - sample.frames().size() / 12)
+                .toList();
+        FixedCamera.Verdict verdict =
+                levels.contrast() < LEAST_CONTRAST ? FixedCamera.Verdict.NOTHING : Evidence.verdict(frames);
+        return new Scene(background, levels, Examples.of(frames, background.image()), verdict);
+    }
+}

@@ -1,0 +1,129 @@
+package io.flowcut.activities.propose.fixed;
+
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Finds the blobs of frames by their difference from a background. */
+final class Subtraction {
+    private static final int FEWEST_PIXELS = 4;
+
+    /** Blobs below this share of the usual area are droppings, crumbs and pieces of objects. */
+    private static final double SMALLEST = 0.1;
+
+    /** Limbs thinner than this share of their body are left out. They would join neighbours, and they come and go with the light. */
+    private static final double THIN = 0.2;
+
+    /** Holes below this share of a blob are spots of the ground's colour. Larger ones lie between objects. */
+    private static final double HOLE = 0.1;
+
+    /** A frame with more blobs shows rain, and one of which more has changed shows a hand or a flash. */
+    private static final int MOST_BLOBS = 500;
+
+    private static final double MOST_CHANGED = 0.4;
+
+    private final Alignment alignment;
+    private final Levels levels;
+    private final double fewestPixels;
+    private final List<Body> resting;
+    private final List<Blob> restingBlobs;
+
+    /** @param usualArea 0 while it is not known */
+    Subtraction(Background background, Levels levels, double usualArea) {
+        alignment = new Alignment(background.image());
+        this.levels = levels;
+        fewestPixels = Math.max(FEWEST_PIXELS, SMALLEST * usualArea);
+        restingBlobs = background.resting();
+        resting = restingBlobs.stream().map(Body::of).toList();
+    }
+
+    /** @param difference from the background, smoothed */
+    record Found(List<Blob> blobs, Plane difference, PlanarImage background) {}
+
+    Found process(PlanarImage frame) {
+        PlanarImage background = alignment.referenceAt(frame);
+        Plane sharp = frame.difference(background);
+        Plane difference = sharp.smoothed();
+        Plane highest = difference.dilated(1);
+        int faint = (int) levels.faint();
+        // A blurred edge lies at half its height, however low the threshold is.
+        Plane changed = Plane.empty(sharp.width(), sharp.height());
+        int count = 0;
+        for (int i = 0; i < changed.values().length; i++) {
+            if (difference.at(i) > faint && 2 * sharp.at(i) > highest.at(i)) {
+                changed.values()[i] = 1;
+                count++;
+            }
+        }
+        List<Blob> blobs = new ArrayList<>();
+        if (count < MOST_CHANGED * changed.values().length) {
+            Plane strong = difference.above(levels.strong());
+            Regions regions = new Regions(changed);
+            for (int region = 1; region < regions.end(); region++) {
+                Box box = regions.box(region);
+                if (regions.area(region) >= fewestPixels
+                        && strong.cut(box).quantile(1, regions.mask(region, box)) > 0) {
+                    bodies(regions, region, frame).stream()
+                            .filter(blob -> blob.area() >= fewestPixels && blob.pixelsIn(strong) > 0)
+                            .forEach(blobs::add);
+                }
+            }
+        }
+        return new Found(
+                blobs.size() > MOST_BLOBS ? List.of() : byRestingObjects(blobs, frame), difference, background);
+    }
+
+    /** A region without its small holes and thin limbs, which may leave several blobs. */
+    private static List<Blob> bodies(Regions regions, int region, PlanarImage frame) {
+        Box box = regions.box(region).grown(2, 2);
+        Plane closed = regions.mask(region, box).closed(1);
+        Regions gaps = new Regions(closed.where(i -> !closed.has(i)));
+        Plane solid = closed.where(i ->
+                closed.has(i) || (gaps.at(i) != gaps.at(0) && gaps.area(gaps.at(i)) < HOLE * regions.area(region)));
+        int radius = (int) (THIN * solid.thickness() + 0.25);
+        Regions parts = new Regions(radius < 2 ? solid : solid.opened(radius));
+        Box inside = new Box(0, 0, box.width(), box.height());
+        return IntStream.range(1, parts.end())
+                .mapToObj(part -> Blob.of(parts.mask(part, inside), box, frame))
+                .toList();
+    }
+
+    /** Divides a blob that covers several resting objects, and joins the pieces that lie within one. */
+    private List<Blob> byRestingObjects(List<Blob> blobs, PlanarImage frame) {
+        if (resting.isEmpty()) {
+            return blobs;
+        }
+        Plane taken = Plane.empty(frame.size().width(), frame.size().height());
+        List<Blob> found = new ArrayList<>();
+        for (Blob blob : blobs) {
+            blob.paint(taken);
+            List<Body> covered = IntStream.range(0, resting.size())
+                    .filter(i -> 2 * restingBlobs.get(i).pixelsIn(taken)
+                            > restingBlobs.get(i).area())
+                    .mapToObj(resting::get)
+                    .toList();
+            blob.paint(taken, 0);
+            if (covered.size() > 1) {
+                BlobDivision.of(blob, covered).forEach(part -> part.ifPresent(found::add));
+            } else {
+                found.add(blob);
+            }
+        }
+        for (Blob object : restingBlobs) {
+            object.paint(taken);
+            List<Blob> pieces = found.stream()
+                    .filter(blob -> 2 * blob.pixelsIn(taken) > blob.area())
+                    .toList();
+            object.paint(taken, 0);
+            if (pieces.size() > 1) {
+                Box box = pieces.stream().map(Blob::box).reduce(Box::with).orElseThrow();
+                pieces.forEach(piece -> piece.paint(taken));
+                found.removeAll(pieces);
+                found.add(Blob.of(taken.cut(box), box, frame));
+                pieces.forEach(piece -> piece.paint(taken, 0));
+            }
+        }
+        return found;
+    }
+}
