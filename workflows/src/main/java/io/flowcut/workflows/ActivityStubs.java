@@ -1,7 +1,10 @@
 package io.flowcut.workflows;
 
+import io.flowcut.workflows.error.RetryPolicy;
+import io.temporal.activity.ActivityCancellationType;
 import io.temporal.activity.ActivityOptions;
 import io.temporal.workflow.Workflow;
+import java.time.Duration;
 
 /**
  * Activities as a workflow calls them. Every call says what it does, and Temporal's UI shows that beside the activity's type.
@@ -9,6 +12,25 @@ import io.temporal.workflow.Workflow;
  * @param <T> their interface
  */
 public record ActivityStubs<T>(Class<T> type, ActivityOptions options) {
+    /** Activities that may take hours, and are retried as {@link RetryPolicy#STANDARD} says. */
+    public static <T> ActivityStubs<T> on(String queue, Class<T> type, Duration heartbeat, Duration longest) {
+        return new ActivityStubs<>(
+                type,
+                ActivityOptions.newBuilder()
+                        .setTaskQueue(queue)
+                        .setStartToCloseTimeout(longest)
+                        .setHeartbeatTimeout(heartbeat)
+                        .setRetryOptions(RetryPolicy.STANDARD)
+                        // A cancelled activity leaves the store tidy first, and a leg of a training keeps a checkpoint.
+                        .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED)
+                        .build());
+    }
+
+    /** The same for any worker of the CPU queue. */
+    public static <T> ActivityStubs<T> onCpu(Class<T> type, Duration heartbeat) {
+        return on(TaskQueues.CPU, type, heartbeat, Duration.ofHours(12));
+    }
+
     /** @param summary one short line of Markdown; what users wrote goes through {@link Markdown#code} */
     public T to(String summary) {
         return Workflow.newActivityStub(

@@ -26,13 +26,11 @@ public final class WorkflowIds {
      */
     public static String dataset(DatasetRequest request) {
         StringBuilder content = new StringBuilder();
-        add(content, "name", request.name());
         add(content, "manifest", request.manifest().sha256());
         add(content, "videos", request.videos());
         add(content, "output", request.output());
         addRecord(content, "config", request.config());
-        return "flowcut-" + readable(request.name()) + "-"
-                + sha256(content.toString()).substring(0, DIGEST_DIGITS);
+        return id("flowcut-", request.name(), content);
     }
 
     /**
@@ -41,14 +39,12 @@ public final class WorkflowIds {
      */
     public static String assembly(AssemblyRequest request) {
         StringBuilder content = new StringBuilder();
-        add(content, "name", request.name());
         for (String labels : request.labels()) {
             add(content, "labels", labels);
         }
         add(content, "output", request.output());
         addRecord(content, "config", request.config());
-        return "flowcut-assembly-" + readable(request.name()) + "-"
-                + sha256(content.toString()).substring(0, DIGEST_DIGITS);
+        return id("flowcut-assembly-", request.name(), content);
     }
 
     /**
@@ -57,12 +53,10 @@ public final class WorkflowIds {
      */
     public static String training(TrainingRequest request) {
         StringBuilder content = new StringBuilder();
-        add(content, "name", request.name());
         add(content, "dataset", request.dataset());
         add(content, "output", request.output());
         addRecord(content, "config", request.config());
-        return "flowcut-training-" + readable(request.name()) + "-"
-                + sha256(content.toString()).substring(0, DIGEST_DIGITS);
+        return id("flowcut-training-", request.name(), content);
     }
 
     /**
@@ -71,17 +65,19 @@ public final class WorkflowIds {
      */
     public static String selfTraining(String name, List<String> inputs, String output, Map<String, Object> settings) {
         StringBuilder content = new StringBuilder();
-        add(content, "name", name);
         inputs.forEach(input -> add(content, "input", input));
         add(content, "output", output);
         new TreeMap<>(settings).forEach((key, value) -> add(content, key, value));
-        return "flowcut-self-training-" + readable(name) + "-"
-                + sha256(content.toString()).substring(0, DIGEST_DIGITS);
+        return id("flowcut-self-training-", name, content);
     }
 
-    private static String readable(String name) {
+    private static String id(String prefix, String name, StringBuilder content) {
+        StringBuilder named = new StringBuilder();
+        add(named, "name", name);
+        String digest = sha256(named.append(content).toString());
         String safe = name.replaceAll("[^A-Za-z0-9._-]", "-");
-        return safe.substring(0, Math.min(LONGEST_NAME, safe.length()));
+        return prefix + safe.substring(0, Math.min(LONGEST_NAME, safe.length())) + "-"
+                + digest.substring(0, DIGEST_DIGITS);
     }
 
     /** Id of the workflow of one of a dataset's videos. */

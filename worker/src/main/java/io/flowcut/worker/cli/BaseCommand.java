@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
@@ -9,7 +10,6 @@ import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.TemporalService;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,8 +54,8 @@ abstract class BaseCommand implements Callable<Integer> {
      * @param report says what came out of a finished job, and returns the exit code
      * @return the exit code; 128 plus the signal when the job was stopped
      */
-    final <R, T> int run(
-            Job.Kind<R, T> job,
+    final <T> int run(
+            Job.Kind<T> job,
             FlowCutConfig config,
             String out,
             Supplier<TemporalService> services,
@@ -90,22 +90,13 @@ abstract class BaseCommand implements Callable<Integer> {
             ConfigOptions options, List<String> settings, Function<StorageConfig, StorageOptions> store) {
         FlowCutConfig given = options.load(environment(), settings);
         RegisteredModels registry = new RegisteredModels(environment());
-        List<String> all = new ArrayList<>(settings);
-        FlowCutConfig fetched = registry.find(given.pipeline())
-                .map(model -> {
-                    terminal().err().println("model: " + model.uri());
-                    all.add(RegisteredModels.setting(given.pipeline()) + "="
-                            + registry.fetch(model, store.apply(given.storage())));
-                    return options.load(environment(), all);
-                })
-                .orElse(given);
-        return UnknownClasses.find(fetched, fetched.pipeline())
-                .map(cause -> {
-                    note(cause);
-                    all.add(UnknownClasses.SETTING + "=true");
-                    return options.load(environment(), all);
-                })
-                .orElse(fetched);
+        FlowCutConfig fetched = registry.resolve(given, model -> {
+            terminal().err().println("model: " + model.uri());
+            try (Storage storage = new Storage(store.apply(given.storage()))) {
+                return registry.fetch(model, storage);
+            }
+        });
+        return UnknownClasses.cover(fetched, this::note);
     }
 
     /** Tells MLflow of an evaluation. What goes wrong is said, and does not fail the command. */

@@ -9,24 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** Where the configuration comes from. */
 public final class ConfigOptions {
-    @Option(
-            names = "--config",
-            paramLabel = "FILE",
-            description = "YAML file with settings, as flowcut config prints it.")
-    Path file;
-
-    @Option(
-            names = "--set",
-            paramLabel = "KEY=VALUE",
-            description =
-                    "One setting; overrides the file and the environment. Repeatable. To see the most useful ones:"
-                            + " flowcut config --common.")
-    List<String> assignments = new ArrayList<>();
+    @Mixin
+    private Sources sources = new Sources();
 
     @Option(
             names = "--preset",
@@ -45,12 +35,32 @@ public final class ConfigOptions {
 
     /** With some assignments that win over those of the command line. */
     FlowCutConfig load(Map<String, String> environment, List<String> more) {
-        List<String> all = new ArrayList<>(assignments);
-        all.addAll(more);
-        FlowCutConfig config = new ConfigLoader(environment)
-                .load(preset == null ? Map.of() : preset.settings(), Optional.ofNullable(file), all);
-        Logging.format(config.log());
-        return config;
+        return sources.load(environment, preset == null ? Map.of() : preset.settings(), more);
+    }
+
+    /** The options that are the same whatever the presets are. */
+    static final class Sources {
+        @Option(
+                names = "--config",
+                paramLabel = "FILE",
+                description = "YAML file with settings, as flowcut config prints it.")
+        Path file;
+
+        @Option(
+                names = "--set",
+                paramLabel = "KEY=VALUE",
+                description =
+                        "One setting; overrides the file and the environment. Repeatable. To see the most useful ones:"
+                                + " flowcut config --common.")
+        List<String> assignments = new ArrayList<>();
+
+        FlowCutConfig load(Map<String, String> environment, Map<String, Object> preset, List<String> more) {
+            List<String> all = new ArrayList<>(assignments);
+            all.addAll(more);
+            FlowCutConfig config = new ConfigLoader(environment).load(preset, Optional.ofNullable(file), all);
+            Logging.format(config.log());
+            return config;
+        }
     }
 
     static final class PresetName implements ITypeConverter<Preset> {

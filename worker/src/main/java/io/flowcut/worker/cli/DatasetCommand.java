@@ -3,9 +3,10 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.run.AssemblyJob;
+import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.PendingCorrections;
+import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import java.io.PrintWriter;
@@ -85,13 +86,13 @@ final class DatasetCommand extends BaseCommand {
                 }
             }
             Location folder = Location.of(JobOutput.of(out).uri());
-            String folderName = folder.name().isEmpty() ? "dataset" : folder.name();
-            AssemblyJob job = new AssemblyJob(labels, name == null ? folderName : name);
+            String dataset = name == null ? new JobOutput(folder).name() : name;
+            Job.Kind<AssemblyResult> job = Submissions.assembly(labels, dataset);
             return run(job, settings, folder.toString(), temporal.services(environment()), output, result -> {
                 print(folder, result);
                 program()
                         .tracking()
-                        .record(folder, job.name(), result, settings, started)
+                        .record(folder, dataset, result, settings, started)
                         .ifPresent(this::note);
                 return ExitCode.DONE;
             });

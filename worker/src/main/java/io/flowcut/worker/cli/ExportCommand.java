@@ -141,7 +141,7 @@ final class ExportCommand extends BaseCommand {
         if (!complete
                 && (format == ExportFormat.yolo || format == ExportFormat.yolo_boxes)
                 && run.filter(one -> !one.labelledBy().findsEveryInstance()).isPresent()) {
-            note(ClassOptions.NOT_EVERY_INSTANCE);
+            note(VideoOptions.NOT_EVERY_INSTANCE);
         }
         return ExitCode.DONE;
     }

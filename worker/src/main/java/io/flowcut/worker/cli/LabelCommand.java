@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
+import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.worker.service.EmbeddedService;
@@ -75,7 +76,8 @@ class LabelCommand extends BaseCommand {
 
     @Override
     public final Integer call() {
-        LabelJob job = new LabelJob(videos.inputs(), videos.name().orElseGet(() -> folderName(out)));
+        LabelJob job =
+                new LabelJob(videos.inputs(), videos.name().orElseGet(() -> new JobOutput(Location.of(out)).name()));
         FlowCutConfig loaded = loadWithModel(
                 config,
                 Stream.concat(videos.settings().stream(), settings().stream()).toList(),
@@ -85,8 +87,8 @@ class LabelCommand extends BaseCommand {
             return preview(new PreviewJob(job), loaded);
         }
         return run(job, loaded, out, temporal.services(environment()), output, labelled -> {
-            if (ClassOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
-                note(ClassOptions.NOT_EVERY_INSTANCE);
+            if (VideoOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
+                note(VideoOptions.NOT_EVERY_INSTANCE);
             }
             return program().reporter().report(labelled, loaded.storage(), output);
         });
@@ -103,11 +105,5 @@ class LabelCommand extends BaseCommand {
                     output,
                     previewed -> program().reporter().report(previewed, output));
         }
-    }
-
-    /** The last name of an output folder or prefix. */
-    private static String folderName(String out) {
-        String name = Location.of(out).name();
-        return name.isEmpty() ? "dataset" : name;
     }
 }

@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.SelfTrainingJob;
+import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelResult;
@@ -72,7 +72,7 @@ final class SelfTrainCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        SelfTrainingJob job = new SelfTrainingJob(
+        Job.Kind<SelfTrainResult> job = Submissions.selfTraining(
                 videos.inputs(),
                 videos.name().orElseGet(JobOutput.of(out)::name),
                 Optional.of(register).filter(model -> !model.isBlank()));

@@ -6,6 +6,7 @@ import io.flowcut.worker.config.MetricsConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.run.JobOutput;
+import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.service.RemoteService;
 import io.temporal.common.Priority;
@@ -92,12 +93,15 @@ final class SubmitCommand extends BaseCommand {
         try (Observability traces = Observability.start(MetricsConfig.DEFAULT, environment());
                 RemoteService service = temporal.connect(environment(), traces);
                 Storage storage = new Storage(loaded.storage().shared())) {
+            Jobs.Existing existing = again ? Jobs.Existing.RUN_AGAIN : Jobs.Existing.KEEP;
+            JobOutput.OtherLabels others = JobOutput.OtherLabels.of(replace);
             print(
-                    job.submit(service.client(), storage, loaded.pipeline(), output, order, again, replace, this::note),
+                    job.submit(
+                            service.client(), storage, loaded.pipeline(), output, order, existing, others, this::note),
                     output);
         }
-        if (ClassOptions.suggestCompleteLabels(loaded.pipeline())) {
-            note(ClassOptions.NOT_EVERY_INSTANCE);
+        if (VideoOptions.suggestCompleteLabels(loaded.pipeline())) {
+            note(VideoOptions.NOT_EVERY_INSTANCE);
         }
         return ExitCode.DONE;
     }

@@ -2,12 +2,15 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.Preset;
+import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.TrainingJob;
+import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingResult;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -57,8 +60,22 @@ final class TrainCommand extends BaseCommand {
             description = "Register the model under this name in MLflow; default: flowcut.")
     private String register = "flowcut";
 
+    @Option(
+            names = "--preset",
+            paramLabel = "PRESET",
+            description =
+                    "The model: dinov2 (the default), tiny (small and convolutional) or r50 (the paper's, for a GPU)."
+                            + " Other settings override the preset.")
+    private Preset.Training preset = Preset.Training.DINOV2;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "Maximum number of self-training rounds; the same as --set rounds.count=N.")
+    private Integer rounds;
+
     @Mixin
-    private TrainingOptions config;
+    private ConfigOptions.Sources config;
 
     @Mixin
     private OutputOptions output;
@@ -68,10 +85,12 @@ final class TrainCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        FlowCutConfig settings = config.load(environment());
+        FlowCutConfig settings = config.load(
+                environment(), preset.settings(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
+        settings.training().checkSizes();
         Location folder = Location.of(JobOutput.of(out).uri());
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
-        TrainingJob job = new TrainingJob(
+        Job.Kind<TrainingResult> job = Submissions.training(
                 data, name == null ? folderName : name, Optional.of(register).filter(model -> !model.isBlank()));
         program().tracking().artifactTrouble().ifPresent(this::note);
         return run(job, settings, folder.toString(), temporal.services(environment()), output, this::print);

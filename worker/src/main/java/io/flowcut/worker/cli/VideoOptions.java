@@ -1,16 +1,22 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** What is labelled, and what the dataset is called. */
 public final class VideoOptions {
+    /** Said wherever classes suggest that the labels are complete. */
+    static final String NOT_EVERY_INSTANCE =
+            "objects that FlowCut did not find, such as those that stand still, count as background in these labels; label with --detector to get every instance of a class";
+
     @Parameters(
             arity = "1..*",
             paramLabel = "INPUT",
@@ -100,15 +106,35 @@ public final class VideoOptions {
             description = "Also find the objects that the prompts leave out. --detector does so as well.")
     private boolean addMissing;
 
-    @Mixin
-    private ClassOptions classes;
+    @Option(
+            names = "--classes",
+            paramLabel = "LIST",
+            description =
+                    "Name each track, and leave out those that are none of these classes: person,car,dog, or a file such"
+                            + " as classes.txt or data.yaml.")
+    private Optional<String> classes = Optional.empty();
+
+    @Option(
+            names = "--examples",
+            paramLabel = "DIR",
+            description =
+                    "Name tracks by example, with no download: a folder of CLASS/*.jpg, or an output folder in which people named some tracks.")
+    private Optional<String> examples = Optional.empty();
+
+    @Option(
+            names = "--clusters",
+            paramLabel = "N",
+            description = "Group the tracks into N clusters by their appearance, for a person to name.")
+    private Optional<Integer> clusters = Optional.empty();
 
     /** The options that stand for settings, as assignments. */
     List<String> settings() {
-        List<String> settings = new ArrayList<>(classes.settings());
-        detector.ifPresent(
-                model -> settings.add("detector.model=" + forAllWorkers(ClassOptions.notBlank(model, "--detector"))));
-        prompts.ifPresent(path -> settings.add("prompts.path=" + ClassOptions.notBlank(path, "--prompts")));
+        List<String> settings = new ArrayList<>();
+        classes.ifPresent(list -> settings.add("classes.names=" + notBlank(list, "--classes")));
+        examples.ifPresent(folder -> settings.add("classes.examples=" + notBlank(folder, "--examples")));
+        clusters.ifPresent(count -> settings.add("classes.clusters=" + count));
+        detector.ifPresent(model -> settings.add("detector.model=" + forAllWorkers(notBlank(model, "--detector"))));
+        prompts.ifPresent(path -> settings.add("prompts.path=" + notBlank(path, "--prompts")));
         firstFrame.ifPresent(number -> settings.add("prompts.firstFrame=" + number));
         promptsSize.ifPresent(size -> settings.add("prompts.size=" + size));
         promptsFormat.ifPresent(words -> settings.add("prompts.format=" + words));
@@ -142,5 +168,20 @@ public final class VideoOptions {
     /** The name of the dataset, where one was given. */
     Optional<String> name() {
         return Optional.ofNullable(name);
+    }
+
+    /** Whether a run names its tracks by a list of classes, but does not look for every instance of these. */
+    static boolean suggestCompleteLabels(PipelineConfig config) {
+        return config.classes().byText()
+                && !config.detector().named()
+                && !config.prompts().given();
+    }
+
+    /** An empty setting would turn a feature off without a word. */
+    private static String notBlank(String value, String option) {
+        if (value.isBlank()) {
+            throw new FlowCutException(ErrorType.CONFIG, option + ": the value is empty");
+        }
+        return value;
     }
 }

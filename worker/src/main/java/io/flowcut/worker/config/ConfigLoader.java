@@ -111,6 +111,14 @@ public final class ConfigLoader {
         return loader.build(given);
     }
 
+    /** Loads the settings that run.json has recorded. */
+    public static FlowCutConfig ofRun(JsonNode sections) {
+        ConfigLoader loader = new ConfigLoader(Map.of());
+        Map<String, Object> given = new LinkedHashMap<>();
+        loader.flatten("run.json", "", sections, given);
+        return loader.build(given);
+    }
+
     /** The settings, by their keys, with which a request gets the labelling, assembly and training of a configuration. */
     public static Map<String, Object> asRequest(FlowCutConfig config) {
         // A backbone brings defaults of its own.

@@ -131,7 +131,7 @@ public final class ConfigSchema {
         return (FlowCutConfig) rebuild(FlowCutConfig.DEFAULT, given);
     }
 
-    private static Record rebuild(Record defaults, Map<String, Object> given) {
+    static Record rebuild(Record defaults, Map<String, Object> given) {
         Class<? extends Record> type = defaults.getClass();
         Section section = type.getAnnotation(Section.class);
         List<Class<?>> types = new ArrayList<>();

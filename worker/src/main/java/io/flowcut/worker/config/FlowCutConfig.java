@@ -3,6 +3,7 @@ package io.flowcut.worker.config;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.TrainingConfig;
+import java.util.Map;
 
 /**
  * The whole configuration of the program.
@@ -41,6 +42,11 @@ public record FlowCutConfig(
 
     public FlowCutConfig with(AssemblyConfig other) {
         return new FlowCutConfig(pipeline, other, training, storage, models, worker, metrics, log);
+    }
+
+    /** The same with another value of one setting. */
+    public FlowCutConfig with(String key, Object value) {
+        return (FlowCutConfig) ConfigSchema.rebuild(this, Map.of(key, value));
     }
 
     /** This process with what another one asks to compute. */

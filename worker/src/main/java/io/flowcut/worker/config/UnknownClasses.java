@@ -15,16 +15,23 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Lets FlowCut's own method look for the classes that a detector does not know, where SigLIP or examples can name them. */
 public final class UnknownClasses {
-    /** The setting that does so. */
-    public static final String SETTING = "detector.withMotion";
 
     private UnknownClasses() {}
 
-    /** Why the setting is needed; empty if it is not, or if this machine lacks a model to tell. The steps then say what is missing. */
-    public static Optional<String> find(FlowCutConfig given, PipelineConfig config) {
+    /** The settings with {@code detector.withMotion} where that is needed; {@code notes} is told why. */
+    public static FlowCutConfig cover(FlowCutConfig given, Consumer<String> notes) {
+        Optional<String> cause = find(given);
+        cause.ifPresent(notes);
+        return cause.isPresent() ? given.with("detector.withMotion", true) : given;
+    }
+
+    /** Empty if the detector knows all classes, or if this machine lacks a model to tell. The steps then say what is missing. */
+    private static Optional<String> find(FlowCutConfig given) {
+        PipelineConfig config = given.pipeline();
         ClassesConfig classes = config.classes();
         if (!config.detector().named()
                 || config.plan().hasOwnMethod()

@@ -5,12 +5,12 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Copies a version from MLflow's registry into the artifact store before a job starts. The job then names that folder, so it
@@ -38,35 +39,27 @@ public final class RegisteredModels {
         tracking = new Tracking(environment, s3);
     }
 
-    /** The setting that names a trained model in these settings. */
-    public static String setting(PipelineConfig config) {
-        return config.detector().named() ? "detector.model" : "prediction.model";
-    }
-
     /**
-     * The version that the settings name now; empty when they name no model of the registry.
+     * The settings with a folder in place of a model of the registry, if they name one.
      *
+     * @param fetch is given the version that they name now, and returns its folder
      * @throws FlowCutException when there is no such version, or the server does not answer
      */
-    public Optional<ModelVersion> find(PipelineConfig config) {
-        String uri = config.detector().named()
-                ? config.detector().model()
-                : config.prediction().model();
+    public FlowCutConfig resolve(FlowCutConfig given, Function<ModelVersion, String> fetch) {
+        PipelineConfig config = given.pipeline();
+        boolean detector = config.detector().named();
+        String uri = detector ? config.detector().model() : config.prediction().model();
+        if (!uri.startsWith(ModelVersion.SCHEME)) {
+            return given;
+        }
         try {
-            return uri.startsWith(ModelVersion.SCHEME) ? Optional.of(tracking.findModel(uri)) : Optional.empty();
+            return given.with(detector ? "detector.model" : "prediction.model", fetch.apply(tracking.findModel(uri)));
         } catch (TrackingException e) {
             throw failure(uri, e);
         }
     }
 
-    /** Like {@link #fetch(ModelVersion, Storage)}, into a store that is not open yet. */
-    public String fetch(ModelVersion model, StorageOptions store) {
-        try (Storage storage = new Storage(store)) {
-            return fetch(model, storage);
-        }
-    }
-
-    /** Brings all files of a version into the store, unless they are there; returns their folder as a value of the {@link #setting}. */
+    /** Brings all files of a version into the store, unless they are there; returns their folder. */
     public String fetch(ModelVersion model, Storage storage) {
         FileSystem files = storage.files();
         Location folder = storage.artifacts().model(key(model));

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.RunTracking;
@@ -33,7 +34,6 @@ import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.activity.ActivityInfo;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,31 +74,15 @@ final class RequestActivitiesImpl implements RequestActivities {
         }
         place(asked.output());
         return labels.open(
-                asked,
-                config,
-                withModel(asked, config),
-                run,
-                knowsAttributes(Activity.getExecutionContext()),
-                progress);
+                asked, config, withModel(config), run, knowsAttributes(Activity.getExecutionContext()), progress);
     }
 
     /** The same settings with a copy of its version in place of a model of MLflow's registry, and with motion where the detector lacks a class. */
-    private PipelineConfig withModel(LabelRequest asked, PipelineConfig given) {
+    private PipelineConfig withModel(PipelineConfig given) {
         RegisteredModels registry = new RegisteredModels(environment);
-        Map<String, Object> settings = new LinkedHashMap<>(asked.settings());
-        PipelineConfig fetched = registry.find(given)
-                .map(model -> with(settings, RegisteredModels.setting(given), registry.fetch(model, labels.storage())))
-                .orElse(given);
-        return UnknownClasses.find(labels.config(), fetched).isPresent()
-                ? with(settings, UnknownClasses.SETTING, true)
-                : fetched;
-    }
-
-    private static PipelineConfig with(Map<String, Object> settings, String key, Object value) {
-        // The last value of a key counts, also against one that is given by section and name.
-        settings.remove(key);
-        settings.put(key, value);
-        return ConfigLoader.ofRequest(settings, PipelineConfig.DEFAULT).pipeline();
+        FlowCutConfig fetched =
+                registry.resolve(labels.config().with(given), model -> registry.fetch(model, labels.storage()));
+        return UnknownClasses.cover(fetched, log::info).pipeline();
     }
 
     private static boolean knowsAttributes(ActivityExecutionContext context) {

@@ -73,7 +73,11 @@ final class SelfTrainActivitiesImpl implements SelfTrainActivities {
             Map<String, Object> labelling = ConfigLoader.asRequest(FlowCutConfig.DEFAULT.with(config.pipeline()));
             OpenedLabels first = requests.open(
                     new LabelRequest(
-                            asked.inputs(), uri(root, SelfTrainStage.LABEL), labelling, Optional.of(name), true),
+                            asked.inputs(),
+                            uri(root, SelfTrainStage.LABEL),
+                            labelling,
+                            Optional.of(name),
+                            /* replace= */ true),
                     STAGING,
                     progress);
             labels.discard(first);
@@ -156,7 +160,7 @@ final class SelfTrainActivitiesImpl implements SelfTrainActivities {
                     uri(Location.of(stages.output()), SelfTrainStage.PREDICT),
                     Map.of(),
                     Optional.of(stages.name() + "-predicted"),
-                    true);
+                    /* replace= */ true);
             OpenedLabels opened = labels.openAgain(stages.labels().request(), asked, stages.prediction(), STAGING);
             labels.discard(opened);
             return opened;

@@ -2,6 +2,7 @@ package io.flowcut.worker.review;
 
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.worker.run.CorrectedOutput.Report;
 import io.flowcut.worker.run.FolderInUse;
 import io.flowcut.workflows.video.VideoInfo;
 import java.time.Duration;
@@ -62,7 +63,7 @@ final class Publisher implements AutoCloseable {
         all = output.isUnfinished();
         task = new BackgroundTask("publisher", "the edits are saved, but the labels cannot be written", () -> {
             if (idle.isIdleFor(pause) && isPending()) {
-                publish(/* report= */ false);
+                publish(Report.POSTPONED);
             }
         });
         task.start();
@@ -151,7 +152,7 @@ final class Publisher implements AutoCloseable {
         return task.problem();
     }
 
-    private void publish(boolean report) {
+    private void publish(Report report) {
         long began = System.nanoTime();
         boolean done = false;
         try {
@@ -174,7 +175,7 @@ final class Publisher implements AutoCloseable {
         pause = Collections.min(List.of(LONGEST_PAUSE, Collections.max(List.of(SHORTEST_PAUSE, taken))));
     }
 
-    private void write(boolean report) {
+    private void write(Report report) {
         CorrectedOutput.Writer open;
         CorrectedOutput.Start start;
         Stamps stamps;
@@ -190,7 +191,7 @@ final class Publisher implements AutoCloseable {
             edited.clear();
             all = false;
             writing = true;
-            unreported = !report;
+            unreported = report == Report.POSTPONED;
         }
         output.requireVideos(start);
         // Edits go on meanwhile. One that this writing sees only in part is written again by the next.
@@ -238,7 +239,7 @@ final class Publisher implements AutoCloseable {
         synchronized (labels) {
             try {
                 while (isPending() || unreported) {
-                    publish(/* report= */ true);
+                    publish(Report.WRITTEN);
                 }
             } catch (FolderInUse e) {
                 log.info("the run that is at work in the folder writes the labels and the report");

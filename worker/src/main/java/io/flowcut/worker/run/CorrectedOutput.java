@@ -8,7 +8,6 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.MaskExport;
@@ -30,7 +29,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -130,15 +128,7 @@ public final class CorrectedOutput {
 
     /** The settings that the labels were made with. */
     public FlowCutConfig settings(Start start) {
-        try (WorkFolder work = new WorkFolder()) {
-            Path file = work.path().resolve("config.json");
-            Files.writeString(file, start.summary().path("config").toString());
-            return config.with(new ConfigLoader(Map.of())
-                    .load(Optional.of(file), List.of())
-                    .pipeline());
-        } catch (IOException e) {
-            throw FlowCutException.storage("config.json", "cannot be written: " + e.getMessage(), e);
-        }
+        return config.with(ConfigLoader.ofRun(start.summary().path("config")).pipeline());
     }
 
     /**
@@ -165,6 +155,12 @@ public final class CorrectedOutput {
         return new Writer(RunFolder.open(out, config.storage()));
     }
 
+    /** What becomes of the report when the labels change. */
+    public enum Report {
+        WRITTEN,
+        POSTPONED
+    }
+
     /** Changes the labels, until it is closed. */
     public final class Writer implements AutoCloseable {
         private final RunFolder folder;
@@ -184,20 +180,19 @@ public final class CorrectedOutput {
          * @param changed tells the videos whose masks have to be written
          */
         public void publish(Start start, CheckedTracks checked, Predicate<VideoResult> changed) {
-            write(start, checked, changed, video -> true, true, Runnable::run);
+            write(start, checked, changed, video -> true, Report.WRITTEN, Runnable::run);
         }
 
         /**
          * The same, for a caller that writes them again and again. The other videos keep their entries in the label files.
          *
-         * @param report whether the report is written as well
          * @param replacing is given the step that replaces the earlier labels, and runs it
          */
         public void publish(
                 Start start,
                 CheckedTracks checked,
                 Predicate<VideoResult> changed,
-                boolean report,
+                Report report,
                 Consumer<Runnable> replacing) {
             // The warning about the parts of a long video comes from assembling it.
             List<String> warned = start.summary()
@@ -221,7 +216,7 @@ public final class CorrectedOutput {
                 CheckedTracks checked,
                 Predicate<VideoResult> changed,
                 Predicate<VideoResult> assembled,
-                boolean report,
+                Report report,
                 Consumer<Runnable> replacing) {
             FlowCutConfig settings = settings(start);
             ArtifactStore store = storage.artifacts();
@@ -253,18 +248,16 @@ public final class CorrectedOutput {
                         request,
                         new DatasetAssembly(store, earlier.names(names))
                                 .process(request, labelledBy, output, checked, videos -> {}));
-                replacing.accept(() -> staging.publish(masks, result, store));
+                replacing.accept(() -> staging.publish(masks, result));
                 Duration taken = Duration.ofMillis(
                         Math.round(1000 * start.summary().path("seconds").asDouble()));
-                LabelJob.summarise(
-                        folder,
-                        staging,
-                        storage,
-                        new SummaryBuilder(start.name(), settings, labelledBy, staging),
-                        result,
-                        start.started(),
-                        start.started().plus(taken),
-                        report);
+                Instant ended = start.started().plus(taken);
+                SummaryWriter summary = new SummaryWriter(staging, start.name(), settings, labelledBy);
+                if (report == Report.WRITTEN) {
+                    summary.write(result, start.started(), ended);
+                } else {
+                    summary.writeWithoutReport(result, summary.build(result, start.started(), ended));
+                }
             }
         }
 

@@ -1,7 +1,6 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
@@ -65,11 +64,10 @@ public final class GenerateRun {
             List<VideoResult> videos =
                     new GeneratedVideos(frames, storage, config.pipeline().matching()).write(clips, finished);
             DatasetResult result = assemble(name, config.pipeline(), videos, storage, staging.uri());
-            staging.publish(result, storage.artifacts());
-            SummaryBuilder summaries = new SummaryBuilder(name, config, TRUTH, staging);
-            RunSummary summary = summaries.build(result, storage, Location.of(folder.uri()), started, Instant.now());
-            new StoredLabels(storage).record(folder, staging, result);
-            staging.write(OutputNames.SUMMARY, summaries.json(summary));
+            staging.publish(result);
+            SummaryWriter writer = new SummaryWriter(staging, name, config, TRUTH);
+            RunSummary summary = writer.build(result, started, Instant.now());
+            writer.writeWithoutReport(result, summary);
             return summary;
         }
     }

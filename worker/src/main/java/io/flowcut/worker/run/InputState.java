@@ -1,14 +1,11 @@
 package io.flowcut.worker.run;
 
-import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.base.storage.FileSystem;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.LabelRun;
-import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
@@ -16,9 +13,6 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.TrainingRequest;
-import io.flowcut.workflows.video.VideoSource;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +79,7 @@ final class InputState {
 
     private void addInputs(Object request) {
         if (request instanceof DatasetRequest labelling) {
-            addVideos(labelling.manifest());
+            LabelJob.forEachVideo(storage, labelling, video -> add(Location.of(video.uri())));
         } else if (request instanceof AssemblyRequest assembly) {
             assembly.labels().forEach(this::addLabels);
         } else if (request instanceof TrainingRequest training) {
@@ -116,18 +110,6 @@ final class InputState {
         storage.files().walk(folder, file -> files.put("/" + file.location().in(folder), state(file)));
         files.keySet().removeIf(name -> name.contains("/."));
         files.forEach((name, state) -> digest.text(name).text(state));
-    }
-
-    private void addVideos(ArtifactRef manifest) {
-        try (InputStream in = storage.artifacts().open(manifest);
-                MappingIterator<VideoSource> videos =
-                        Json.COMPACT.readerFor(VideoSource.class).readValues(in)) {
-            while (videos.hasNextValue()) {
-                add(Location.of(videos.nextValue().uri()));
-            }
-        } catch (IOException e) {
-            throw FlowCutException.storage(manifest.uri(), "the manifest cannot be read: " + e.getMessage(), e);
-        }
     }
 
     private void add(Location place) {

@@ -13,21 +13,23 @@ import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.worker.service.TemporalService;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.SelfTrainStage;
+import io.temporal.client.WorkflowOptions;
 import io.temporal.common.Priority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,21 +66,16 @@ public final class Job {
     /**
      * What is special about a kind of job.
      *
-     * @param <R> what its workflow returns
      * @param <T> what the caller gets
      */
-    public interface Kind<R, T> {
+    public interface Kind<T> {
         /** Checks what the job needs, and says what the service is asked to do. */
-        Submission<R> submission(Opened job, Steps steps);
-
-        /** Publishes the outputs of the finished workflow and summarises them. */
-        T finish(Opened job, R result);
+        Submission<?, T> submission(Opened job);
     }
 
     /**
      * What is open while a job runs.
      *
-     * @param folder the output folder
      * @param staging for outputs that are published when all of them are finished
      * @param started when the job began
      * @param notes takes facts that the user should know once
@@ -86,21 +83,24 @@ public final class Job {
     public record Opened(
             FlowCutConfig config,
             TemporalService service,
-            Storage storage,
-            RunFolder folder,
+            Steps steps,
             RunFolder.Staging staging,
             Instant started,
             Consumer<String> notes) {
+        Storage storage() {
+            return staging.storage();
+        }
 
-        /** Of a job that has nothing more to tell its user. */
-        public Opened(
-                FlowCutConfig config,
-                TemporalService service,
-                Storage storage,
-                RunFolder folder,
-                RunFolder.Staging staging,
-                Instant started) {
-            this(config, service, storage, folder, staging, started, log::info);
+        /** URI of the output folder. */
+        String output() {
+            return staging.folder().uri();
+        }
+
+        /** The settings of labelling, once it is known that this process has their models. */
+        PipelineConfig checkedPipeline() {
+            JobClasses.check(config.pipeline(), storage());
+            steps.check().accept(config.pipeline());
+            return config.pipeline();
         }
 
         /** Whether the service knows our search attributes. */
@@ -110,15 +110,19 @@ public final class Job {
     }
 
     /**
-     * A workflow to be started.
+     * A workflow to be started, and what is done with its result.
      *
-     * @param workflow its interface
      * @param id same for the same request
-     * @param memo what lists of workflows show beside the id
-     * @param result class of what it returns
+     * @param options with what Temporal's UI and lists of workflows show of it
+     * @param finish publishes the outputs, unless the workers have written them to their place
      */
-    public record Submission<R>(
-            Class<?> workflow, String id, Object request, Map<String, Object> memo, Class<R> result) {}
+    public record Submission<R, T>(
+            Class<?> workflow,
+            String id,
+            Object request,
+            WorkflowOptions options,
+            Class<R> result,
+            Function<R, T> finish) {}
 
     /** Is told how a job comes on. */
     public interface Listener {
@@ -142,7 +146,7 @@ public final class Job {
      * @return empty when it was stopped; what is finished is in the store then
      * @throws FlowCutException with the cause of a failed workflow; earlier output is untouched then
      */
-    public <R, T> Optional<T> run(Kind<R, T> kind, FlowCutConfig config, String out) {
+    public <T> Optional<T> run(Kind<T> kind, FlowCutConfig config, String out) {
         Instant started = Instant.now();
         LocalProgress local = new LocalProgress(listener::note);
         AtomicReference<@Nullable String> diskFull = new AtomicReference<>();
@@ -155,28 +159,27 @@ public final class Job {
                     RunFolder.Staging staging = folder.stage(storage, local.progress());
                     Steps steps = pipeline.open(storage, config);
                     FlowCutWorker worker = new FlowCutWorker(service.client(), config.worker(), steps, diskFull::set)) {
-                Opened opened = new Opened(config, service, storage, folder, staging, started, listener::note);
-                Submission<R> submission = local.during("preparing", () -> kind.submission(opened, steps));
-                worker.start();
-                submit(service, storage, submission);
-                Optional<R> result = follow(
-                        service,
-                        submission.id(),
-                        submission.result(),
-                        listener,
-                        stop,
-                        () -> failIfFull(diskFull.get()));
-                if (result.isEmpty()) {
-                    boolean drained =
-                            worker.drain(Duration.ofSeconds(config.worker().gracePeriod()))
-                                    == FlowCutWorker.Drained.FINISHED;
-                    listener.note("stopped" + (drained ? "" : " before all running steps had ended")
-                            + "; the same command resumes from what is finished");
-                }
-                worker.beginToClose();
-                return result.map(found -> local.during("publishing", () -> kind.finish(opened, found)));
+                Opened opened = new Opened(config, service, steps, staging, started, listener::note);
+                Submission<?, T> submission = local.during("preparing", () -> kind.submission(opened));
+                return work(opened, submission, worker, local, () -> failIfFull(diskFull.get()));
             }
         }
+    }
+
+    private <R, T> Optional<T> work(
+            Opened job, Submission<R, T> submission, FlowCutWorker worker, LocalProgress local, Runnable check) {
+        worker.start();
+        submit(job.service(), job.storage(), submission);
+        Optional<R> result = follow(job.service(), submission.id(), submission.result(), listener, stop, check);
+        if (result.isEmpty()) {
+            Duration grace = Duration.ofSeconds(job.config().worker().gracePeriod());
+            boolean drained = worker.drain(grace) == FlowCutWorker.Drained.FINISHED;
+            listener.note("stopped" + (drained ? "" : " before all running steps had ended")
+                    + "; the same command resumes from what is finished");
+        }
+        worker.beginToClose();
+        return result.map(
+                made -> local.during("publishing", () -> submission.finish().apply(made)));
     }
 
     /** The user is there to make room, so minutes of retries would only hide the cause. */
@@ -214,16 +217,13 @@ public final class Job {
 
     /** Where the store lies that an output folder has of its own. */
     public static String defaultStore(String out) {
-        Location folder = Location.of(out);
-        return folder.path()
-                        .map(path -> path.toAbsolutePath().normalize().toString())
-                        .orElse(folder.toString())
-                + "/" + OutputNames.ARTIFACTS;
+        return RunFolder.root(out) + "/" + OutputNames.ARTIFACTS;
     }
 
-    private void submit(TemporalService service, Storage storage, Submission<?> submission) {
+    private void submit(TemporalService service, Storage storage, Submission<?, ?> submission) {
         String id = submission.id();
-        if (new Jobs(service.client()).submit(submission, storage, Priority.getDefaultInstance(), true)
+        if (new Jobs(service.client())
+                        .submit(submission, storage, Priority.getDefaultInstance(), Jobs.Existing.RUN_AGAIN)
                 == Jobs.Submitted.RUNNING) {
             listener.note("goes on with job " + id + ", which is at work already");
         } else if (service.durable()) {

@@ -46,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,18 +67,31 @@ final class JobObserver {
     private final double price;
     private final JobKind kind;
 
-    JobObserver(WorkflowClient client, String id, WorkflowExecutionDescription execution, double price) {
+    JobObserver(WorkflowClient client, WorkflowExecutionDescription execution, double price) {
         this.client = client;
-        this.id = id;
+        id = execution.getExecution().getWorkflowId();
         this.execution = execution;
         this.price = price;
         kind = JobKind.of(execution.getWorkflowType());
     }
 
-    /** @param ask whether a worker shall be asked how far a running job is */
-    JobStatus status(boolean ask) {
+    JobStatus status() {
+        return status(() -> switch (kind) {
+            case LABELLING -> labelling();
+            case TRAINING -> training();
+            case ASSEMBLING -> assembling();
+            case SELF_TRAINING -> selfTraining();
+        });
+    }
+
+    /** What the service alone knows. */
+    JobStatus statusWithoutWorker() {
+        return status(() -> bare("running", JobStatus.NO_WORKER));
+    }
+
+    private JobStatus status(Supplier<JobStatus> progress) {
         return switch (execution.getStatus()) {
-            case WORKFLOW_EXECUTION_STATUS_RUNNING, WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW -> running(ask);
+            case WORKFLOW_EXECUTION_STATUS_RUNNING, WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW -> running(progress);
             case WORKFLOW_EXECUTION_STATUS_COMPLETED -> done();
             case WORKFLOW_EXECUTION_STATUS_CANCELED -> bare("cancelled", "");
             case WORKFLOW_EXECUTION_STATUS_TERMINATED -> bare("terminated", "");
@@ -85,21 +99,9 @@ final class JobObserver {
         };
     }
 
-    private JobStatus running(boolean ask) {
+    private JobStatus running(Supplier<JobStatus> progress) {
         try {
-            Optional<String> waiting = waiting(execution);
-            if (waiting.isPresent()) {
-                return waits(waiting.get());
-            }
-            if (!ask) {
-                return bare("running", JobStatus.NO_WORKER);
-            }
-            return switch (kind) {
-                case LABELLING -> labelling();
-                case TRAINING -> training();
-                case ASSEMBLING -> assembling();
-                case SELF_TRAINING -> selfTraining();
-            };
+            return waiting(execution).map(this::waits).orElseGet(progress);
         } catch (WorkflowException | StatusRuntimeException e) {
             return bare("running", JobStatus.NO_WORKER);
         }
@@ -135,25 +137,20 @@ final class JobObserver {
         long total = known + known * unopened / measured;
         double seconds =
                 whole.done() > 0 && whole.ratePerSecond() > 0 ? whole.done() / whole.ratePerSecond() : seconds();
-        return status(
-                        whole.state(),
-                        opened.stream()
-                                .findFirst()
-                                .or(() -> videos.stream().findFirst())
-                                .map(InWork::stage)
-                                .filter(stage -> !stage.isEmpty())
-                                .orElse(whole.stage()),
-                        "frames",
-                        done,
-                        total,
-                        done / Math.max(seconds, 1e-3),
-                        gpu(uses.stream().reduce(GpuUse.NONE, GpuUse::plus), done, total),
-                        new Videos(whole.done(), whole.total(), failures.count(), failures.latest(), videos),
-                        null)
-                .at(Stream.concat(Stream.of(execution), oldest.stream())
-                        .flatMap(described -> work(described).stream())
-                        .findFirst()
-                        .orElse(null));
+        String stage = opened.stream()
+                .findFirst()
+                .or(() -> videos.stream().findFirst())
+                .map(InWork::stage)
+                .filter(name -> !name.isEmpty())
+                .orElse(whole.stage());
+        Draft status = new Draft(whole.state(), stage).counting("frames", done, total, done / Math.max(seconds, 1e-3));
+        status.gpu = gpu(uses.stream().reduce(GpuUse.NONE, GpuUse::plus), done, total);
+        status.videos = new Videos(whole.done(), whole.total(), failures.count(), failures.latest(), videos);
+        status.work = Stream.concat(Stream.of(execution), oldest.stream())
+                .flatMap(described -> work(described).stream())
+                .findFirst()
+                .orElse(null);
+        return status.build();
     }
 
     private Optional<WorkflowExecutionDescription> describe(String workflow) {
@@ -204,8 +201,7 @@ final class JobObserver {
     }
 
     private JobStatus waits(String why) {
-        return new JobStatus(
-                id, "running", JobStatus.WAITING, startedAt(), seconds(), "", 0, 0, 0, -1, null, null, null, why, null);
+        return new Draft("running", JobStatus.WAITING).saying(why);
     }
 
     private Optional<Work> work(WorkflowExecutionDescription workflow) {
@@ -258,21 +254,21 @@ final class JobObserver {
         Optional<StepReport> last = heartbeat(execution, LEG, LegHeartbeat.class)
                 .flatMap(LegHeartbeat::report)
                 .or(progress::report);
-        return status(
-                progress.progress().state(),
-                progress.progress().stage(),
-                "steps",
-                last.map(StepReport::step).orElse(progress.step()),
-                progress.steps(),
-                last.map(report -> 1 / report.seconds()).orElse(0.0),
-                null,
-                null,
-                new Training(
-                        progress.round(),
-                        progress.rounds(),
-                        last.map(StepReport::loss).orElse(-1.0),
-                        progress.best().map(Validation::ap50).orElse(-1.0),
-                        progress.runUrl().orElse("")));
+        long step = last.map(StepReport::step).orElse(progress.step());
+        Draft status = new Draft(
+                        progress.progress().state(), progress.progress().stage())
+                .counting("steps", step, progress.steps(), perSecond(last));
+        status.training = new Training(
+                progress.round(),
+                progress.rounds(),
+                last.map(StepReport::loss).orElse(-1.0),
+                progress.best().map(Validation::ap50).orElse(-1.0),
+                progress.runUrl().orElse(""));
+        return status.build();
+    }
+
+    private static double perSecond(Optional<StepReport> step) {
+        return step.map(report -> 1 / report.seconds()).orElse(0.0);
     }
 
     /** What an activity at work told with its last heartbeat. */
@@ -301,16 +297,9 @@ final class JobObserver {
     private JobStatus assembling() {
         Progress progress = client.newWorkflowStub(AssemblyWorkflow.class, id).progress();
         double perSecond = progress.done() / Math.max(seconds(), 1e-3);
-        return status(
-                progress.state(),
-                progress.stage(),
-                "steps",
-                progress.done(),
-                progress.total(),
-                perSecond,
-                null,
-                null,
-                null);
+        return new Draft(progress.state(), progress.stage())
+                .counting("steps", progress.done(), progress.total(), perSecond)
+                .build();
     }
 
     /** As far as the stage at work is. What that takes of GPUs is in the status of its own workflow. */
@@ -320,29 +309,22 @@ final class JobObserver {
                 .filter(stage -> stage.label().equals(whole.stage()))
                 .flatMap(stage -> describe(stage.workflowId(id)).stream())
                 .filter(described -> described.getCloseTime() == null)
-                .map(described -> new JobObserver(
-                                client, described.getExecution().getWorkflowId(), described, price)
-                        .status(true))
+                .map(described -> new JobObserver(client, described, price).status())
                 .findFirst();
         if (child.isEmpty()) {
-            return status(whole.state(), whole.stage(), "", 0, 0, 0, null, null, null);
+            return new Draft(whole.state(), whole.stage()).build();
         }
         JobStatus part = child.get();
         if (part.stage().equals(JobStatus.WAITING)) {
             return waits(part.message());
         }
         String state = whole.state().equals("running") && part.open() ? part.state() : whole.state();
-        return status(
-                        state,
-                        whole.stage(),
-                        part.unit(),
-                        part.done(),
-                        part.total(),
-                        part.perSecond(),
-                        null,
-                        part.videos(),
-                        part.training())
-                .at(part.work());
+        Draft status =
+                new Draft(state, whole.stage()).counting(part.unit(), part.done(), part.total(), part.perSecond());
+        status.videos = part.videos();
+        status.training = part.training();
+        status.work = part.work();
+        return status.build();
     }
 
     private JobStatus done() {
@@ -376,30 +358,33 @@ final class JobObserver {
     }
 
     private JobStatus labelled(long frames, @Nullable Gpu gpu, Videos videos) {
-        double perSecond = frames / Math.max(seconds(), 1e-3);
-        return status("done", "", "frames", frames, frames, perSecond, gpu, videos, null);
+        Draft status = new Draft("done", "").counting("frames", frames, frames, frames / Math.max(seconds(), 1e-3));
+        status.gpu = gpu;
+        status.videos = videos;
+        return status.build();
     }
 
     private JobStatus trained(TrainingResult result) {
         RoundResult best = result.bestRound();
-        Training training = new Training(
+        Draft status = new Draft("done", "").counting("steps", best.steps(), best.steps(), perSecond(best.report()));
+        status.training = new Training(
                 best.round(),
                 result.rounds().size(),
                 best.report().map(StepReport::loss).orElse(-1.0),
                 best.model().validation().map(Validation::ap50).orElse(-1.0),
                 result.runUrl().orElse(""));
-        double perSecond = best.report().map(report -> 1 / report.seconds()).orElse(0.0);
-        return status("done", "", "steps", best.steps(), best.steps(), perSecond, null, null, training);
+        return status.build();
     }
 
     private JobStatus trained(TrainResult result) {
-        Training training = new Training(
+        Draft status = new Draft("done", "");
+        status.training = new Training(
                 result.round(),
                 result.round(),
                 -1,
                 result.ap50().orElse(-1.0),
                 result.runUrl().orElse(""));
-        return status("done", "", "", 0, 0, 0, null, null, training);
+        return status.build();
     }
 
     private <T> T result(Class<T> type) {
@@ -416,41 +401,48 @@ final class JobObserver {
         }
     }
 
-    private JobStatus status(
-            String state,
-            String stage,
-            String unit,
-            long done,
-            long total,
-            double perSecond,
-            @Nullable Gpu gpu,
-            @Nullable Videos videos,
-            @Nullable Training training) {
-        double eta = total > 0 && perSecond > 0 && done > 0 ? Math.max(0, total - done) / perSecond : -1;
-        return new JobStatus(
-                id,
-                state,
-                stage,
-                startedAt(),
-                seconds(),
-                unit,
-                done,
-                total,
-                perSecond,
-                eta,
-                gpu,
-                videos,
-                training,
-                "",
-                null);
-    }
-
     private JobStatus bare(String state, String message) {
-        return new JobStatus(id, state, "", startedAt(), seconds(), "", 0, 0, 0, -1, null, null, null, message, null);
+        return new Draft(state, "").saying(message);
     }
 
-    private String startedAt() {
-        return execution.getStartTime().truncatedTo(ChronoUnit.SECONDS).toString();
+    /** A status whose parts are set by name; each kind of job has only some of them. */
+    private final class Draft {
+        private final String state;
+        private final String stage;
+        private String unit = "";
+        private long done;
+        private long total;
+        private double perSecond;
+        private @Nullable Gpu gpu;
+        private @Nullable Videos videos;
+        private @Nullable Training training;
+        private @Nullable Work work;
+
+        Draft(String state, String stage) {
+            this.state = state;
+            this.stage = stage;
+        }
+
+        Draft counting(String unit, long done, long total, double perSecond) {
+            this.unit = unit;
+            this.done = done;
+            this.total = total;
+            this.perSecond = perSecond;
+            return this;
+        }
+
+        JobStatus build() {
+            return saying("");
+        }
+
+        JobStatus saying(String message) {
+            String started =
+                    execution.getStartTime().truncatedTo(ChronoUnit.SECONDS).toString();
+            double eta = total > 0 && perSecond > 0 && done > 0 ? Math.max(0, total - done) / perSecond : -1;
+            return new JobStatus(
+                    id, state, stage, started, seconds(), unit, done, total, perSecond, eta, gpu, videos, training,
+                    message, work);
+        }
     }
 
     /** Seconds since the start, or from start to end. */

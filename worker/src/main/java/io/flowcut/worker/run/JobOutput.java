@@ -3,16 +3,31 @@ package io.flowcut.worker.run;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.RunManifest;
+import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The folder that a job's workers write to. A folder belongs to one job: its id lies in {@code .flowcut/job}, and labels of
  * anything else are not written over.
  */
 public record JobOutput(Location place) {
+    /** What a job does about the labels of another run in its folder. */
+    public enum OtherLabels {
+        REFUSE,
+        REPLACE;
+
+        /** As {@code --replace} or a request says. */
+        public static OtherLabels of(boolean replace) {
+            return replace ? REPLACE : REFUSE;
+        }
+    }
+
     /** The folder that a path or URI names. */
     public static JobOutput of(String out) {
         try {
@@ -35,11 +50,7 @@ public record JobOutput(Location place) {
 
     /** Whether a job's workers wrote to this folder, wherever it lay then. */
     boolean isOf(FileSystem files, String job) {
-        return job.equals(owner(files, marker()));
-    }
-
-    private Location marker() {
-        return place.resolve(OutputNames.JOB);
+        return job.equals(owner(files));
     }
 
     /** Whether labels lie in it. */
@@ -50,11 +61,10 @@ public record JobOutput(Location place) {
     /**
      * Looks whether a job may write to the folder.
      *
-     * @param earlier tells whether the job of an id is this one before its folder was moved, or before a default changed
      * @throws FlowCutException of type Config when it holds labels of another run
      */
-    void check(FileSystem files, String job, Predicate<String> earlier) {
-        if (!isOf(files, job) && hasLabels(files) && !earlier.test(owner(files, marker()))) {
+    void check(Storage storage, DatasetRequest request, OtherLabels others) {
+        if (others == OtherLabels.REFUSE && hasLabels(storage.files()) && !isOwner(storage, request)) {
             throw new FlowCutException(
                     ErrorType.CONFIG,
                     place
@@ -63,12 +73,23 @@ public record JobOutput(Location place) {
         }
     }
 
-    /** From now on the folder is that of a job. */
-    void claim(FileSystem files, String job) {
-        files.write(marker(), out -> out.write((job + "\n").getBytes(StandardCharsets.UTF_8)));
+    /** The owner may have the id that the job had before a default changed, or before its folder was moved. */
+    private boolean isOwner(Storage storage, DatasetRequest request) {
+        String owner = owner(storage.files());
+        return Stream.of(request.config(), request.config().withEarlierDefaults())
+                .map(config -> request.of(request.manifest(), request.videos(), config))
+                .anyMatch(one -> owner.equals(WorkflowIds.dataset(one))
+                        || RunManifest.all(storage.artifacts()).stream()
+                                .anyMatch(run -> owner.equals(WorkflowIds.dataset(one.to(run.name(), run.output())))));
     }
 
-    private static String owner(FileSystem files, Location marker) {
-        return new String(files.read(marker).orElse(new byte[0]), StandardCharsets.UTF_8).strip();
+    /** From now on the folder is that of a job. */
+    void claim(FileSystem files, String job) {
+        files.write(place.resolve(OutputNames.JOB), out -> out.write((job + "\n").getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private String owner(FileSystem files) {
+        return new String(files.read(place.resolve(OutputNames.JOB)).orElse(new byte[0]), StandardCharsets.UTF_8)
+                .strip();
     }
 }

@@ -91,25 +91,6 @@ public record JobStatus(
      */
     public record Training(int round, int rounds, double loss, double bestAp50, String mlflow) {}
 
-    JobStatus at(@Nullable Work now) {
-        return new JobStatus(
-                job,
-                state,
-                stage,
-                startedAt,
-                seconds,
-                unit,
-                done,
-                total,
-                perSecond,
-                etaSeconds,
-                gpu,
-                videos,
-                training,
-                message,
-                now);
-    }
-
     /** Whether the job has not ended. */
     public boolean open() {
         return state.equals("running") || state.equals("paused") || state.equals("cancelling");

@@ -1,16 +1,12 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
-import io.flowcut.workflows.api.SelfTrainRequest;
-import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.training.TrainingRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.temporal.api.common.v1.Payloads;
@@ -65,6 +61,13 @@ public final class Jobs {
         this.price = price;
     }
 
+    /** What becomes of a job that the service has under the same id. */
+    public enum Existing {
+        KEEP,
+        /** One that is done runs again, and one that is running on inputs that have changed is cancelled first. */
+        RUN_AGAIN
+    }
+
     /** How a submission went. */
     public enum Submitted {
         STARTED,
@@ -81,18 +84,17 @@ public final class Jobs {
      *
      * @param storage where its inputs are looked at
      * @param order which job's steps go first; its videos and their steps inherit it
-     * @param again whether a job that is done shall run again, and one at work on inputs that have changed is cancelled
      * @throws FlowCutException of type Config when the job is at work on inputs that have changed, and is not to run again
      */
-    public Submitted submit(Job.Submission<?> submission, Storage storage, Priority order, boolean again) {
+    public Submitted submit(Job.Submission<?, ?> submission, Storage storage, Priority order, Existing existing) {
         String id = submission.id();
         Map<String, String> inputs = InputState.of(submission.request(), storage);
-        Submitted state = start(submission, inputs, order, again);
+        Submitted state = start(submission, inputs, order, existing);
         if (state == Submitted.STARTED || hasInputs(id, inputs)) {
             return state;
         }
         if (state == Submitted.RUNNING) {
-            if (!again) {
+            if (existing == Existing.KEEP) {
                 throw new FlowCutException(
                         ErrorType.CONFIG,
                         "job " + id
@@ -101,7 +103,7 @@ public final class Jobs {
             }
             cancelAndWait(id);
         }
-        return start(submission, inputs, order, true);
+        return start(submission, inputs, order, Existing.RUN_AGAIN);
     }
 
     /** Whether a job was submitted with its inputs in this state. Earlier releases did not record it, and are believed. */
@@ -139,15 +141,16 @@ public final class Jobs {
         }
     }
 
-    private Submitted start(Job.Submission<?> submission, Map<String, String> inputs, Priority order, boolean again) {
+    private Submitted start(
+            Job.Submission<?, ?> submission, Map<String, String> inputs, Priority order, Existing existing) {
         String id = submission.id();
-        Map<String, Object> memo = new HashMap<>(submission.memo());
+        Map<String, Object> memo = new HashMap<>(submission.options().getMemo());
         memo.putAll(inputs);
-        WorkflowOptions options = described(submission.request())
+        WorkflowOptions options = WorkflowOptions.newBuilder(submission.options())
                 .setTaskQueue(TaskQueues.CPU)
                 .setWorkflowId(id)
                 .setWorkflowIdReusePolicy(
-                        again
+                        existing == Existing.RUN_AGAIN
                                 ? WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE
                                 : WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE_FAILED_ONLY)
                 .setMemo(memo)
@@ -164,34 +167,13 @@ public final class Jobs {
         }
     }
 
-    /** Options with what Temporal's UI shows of a job. */
-    private static WorkflowOptions.Builder described(Object request) {
-        WorkflowOptions.Builder options = WorkflowOptions.newBuilder();
-        if (request instanceof DatasetRequest job) {
-            options.setStaticSummary(
-                            "Label " + Markdown.count(job.videos(), "video") + " as " + Markdown.code(job.name()))
-                    .setStaticDetails(
-                            "Method: " + Markdown.longCode(job.config().labelledBy()));
-        } else if (request instanceof AssemblyRequest job) {
-            options.setStaticSummary("Assemble the training dataset " + Markdown.code(job.name()))
-                    .setStaticDetails("Output: " + Markdown.longCode(job.output()));
-        } else if (request instanceof TrainingRequest job) {
-            options.setStaticSummary("Train the model " + Markdown.code(job.name()))
-                    .setStaticDetails("Output: " + Markdown.longCode(job.output()));
-        } else if (request instanceof SelfTrainRequest job) {
-            options.setStaticSummary("Self-train " + Markdown.code(job.name().orElse("")))
-                    .setStaticDetails("Output: " + Markdown.longCode(job.output()));
-        }
-        return options;
-    }
-
     /** How far a job is. */
     public JobStatus status(String id) {
-        return status(id, true);
+        return observer(id).status();
     }
 
-    private JobStatus status(String id, boolean ask) {
-        return new JobObserver(client, id, describe(id), price).status(ask);
+    private JobObserver observer(String id) {
+        return new JobObserver(client, describe(id), price);
     }
 
     /**
@@ -203,7 +185,7 @@ public final class Jobs {
         List<JobStatus> jobs = new ArrayList<>();
         boolean ask = true;
         for (String id : ids(most)) {
-            JobStatus status = status(id, ask);
+            JobStatus status = ask ? status(id) : observer(id).statusWithoutWorker();
             ask &= !status.message().equals(JobStatus.NO_WORKER);
             jobs.add(status);
         }
@@ -241,25 +223,21 @@ public final class Jobs {
 
     /** Cancels a job: its steps stop after their batch, and what is finished stays in the store. */
     public void cancel(String id) {
-        requireOpen(id);
-        guarded("cannot be cancelled", id, () -> {
-            client.newUntypedWorkflowStub(id).cancel();
-            return id;
-        });
+        tell(id, "cannot be cancelled", () -> client.newUntypedWorkflowStub(id).cancel());
     }
 
     private void signal(String id, Consumer<DatasetWorkflow> signal) {
-        requireOpen(id);
-        guarded("cannot be told", id, () -> {
-            signal.accept(client.newWorkflowStub(DatasetWorkflow.class, id));
-            return id;
-        });
+        tell(id, "cannot be told", () -> signal.accept(client.newWorkflowStub(DatasetWorkflow.class, id)));
     }
 
-    private void requireOpen(String id) {
+    private void tell(String id, String trouble, Runnable call) {
         if (describe(id).getCloseTime() != null) {
             throw new FlowCutException(ErrorType.SERVICE, "job " + id + " has ended");
         }
+        guarded(trouble, id, () -> {
+            call.run();
+            return id;
+        });
     }
 
     /** What the service says of a job's latest run. */

@@ -1,8 +1,8 @@
 package io.flowcut.worker.run;
 
+import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactSink;
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -10,37 +10,28 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.ClassFile;
-import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.formats.labels.LabelSummary;
-import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.propose.prompts.PromptReader;
-import io.flowcut.activities.video.FrameSource;
-import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.KnownVideos;
-import io.flowcut.worker.report.HtmlReport;
 import io.flowcut.worker.report.RunSummary;
-import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.dataset.DatasetWorkflow;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.AddedFields;
-import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import io.temporal.client.WorkflowClient;
 import io.temporal.common.Priority;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Labels videos, by the method or by a trained model.
@@ -48,7 +39,7 @@ import java.util.stream.Stream;
  * @param inputs folders of frames, video files, folders of such, or manifests, on disks or in S3
  * @param name name of the dataset
  */
-public record LabelJob(List<String> inputs, String name) implements Job.Kind<DatasetResult, LabelJob.Labelled> {
+public record LabelJob(List<String> inputs, String name) implements Job.Kind<LabelJob.Labelled> {
     /** A list may give each of its videos other prompts. */
     private static final int NOTED = 10;
 
@@ -66,14 +57,11 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
     public record Labelled(RunSummary summary, String report, Location folder) {}
 
     @Override
-    public Job.Submission<DatasetResult> submission(Job.Opened job, Steps steps) {
-        PipelineConfig config = job.config().pipeline();
-        JobClasses.check(config, job.storage());
-        steps.check().accept(config);
+    public Job.Submission<?, Labelled> submission(Job.Opened job) {
         DatasetRequest request = request(
                 job.storage(),
-                config,
-                job.folder().uri(),
+                job.checkedPipeline(),
+                job.output(),
                 job.searchAttributes(),
                 job.staging().progress(),
                 job.notes(),
@@ -83,16 +71,12 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
             String id = WorkflowIds.dataset(request);
             job.staging().keep(id.substring(id.lastIndexOf('-') + 1));
         }
-        return submission(request.to(name, job.staging().uri()));
+        return Submissions.labelling(request.to(name, job.staging().uri()), result -> publish(job, result));
     }
 
-    static Job.Submission<DatasetResult> submission(DatasetRequest request) {
-        return new Job.Submission<>(
-                DatasetWorkflow.class,
-                WorkflowIds.dataset(request),
-                request,
-                Map.of("dataset", request.name(), "videos", request.videos()),
-                DatasetResult.class);
+    Labelled publish(Job.Opened job, DatasetResult result) {
+        job.staging().publish(result);
+        return new SummaryWriter(job.staging(), name, job.config()).write(result, job.started(), Instant.now());
     }
 
     /**
@@ -174,6 +158,20 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
         }
     }
 
+    /** Reads the manifest of a request, a video at a time. */
+    static void forEachVideo(Storage storage, DatasetRequest request, Consumer<VideoSource> action) {
+        try (InputStream in = storage.artifacts().open(request.manifest());
+                MappingIterator<VideoSource> videos =
+                        Json.COMPACT.readerFor(VideoSource.class).readValues(in)) {
+            while (videos.hasNextValue()) {
+                action.accept(videos.nextValue());
+            }
+        } catch (IOException e) {
+            throw FlowCutException.storage(
+                    request.manifest().uri(), "the manifest cannot be read: " + e.getMessage(), e);
+        }
+    }
+
     /** A job that the service has. */
     public record Submitted(String id, int videos, Jobs.Submitted state) {}
 
@@ -181,8 +179,6 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
      * Gives the job to a service whose workers do it.
      *
      * @param order which job's steps go first
-     * @param again whether a job that is done shall run again
-     * @param replace whether the labels of another run in the output folder may be written over
      * @param notes is told what was read of the prompts, and how far that is
      */
     public Submitted submit(
@@ -191,105 +187,28 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Dat
             PipelineConfig config,
             JobOutput output,
             Priority order,
-            boolean again,
-            boolean replace,
+            Jobs.Existing existing,
+            JobOutput.OtherLabels others,
             Consumer<String> notes) {
         boolean attributes = new ServiceSetup(client).searchAttributesRegistered();
         LocalProgress local = new LocalProgress(notes);
         DatasetRequest request = local.during(
                 "preparing",
-                () -> request(storage, config, output.uri(), attributes, local.progress(), notes, asked -> {
-                    if (!replace) {
-                        check(output, storage, asked);
-                    }
-                }));
-        Job.Submission<DatasetResult> submission = submission(request);
-        // A job that is done has to run again where another one has written over its labels.
-        boolean anew = again || (replace && !output.isOf(storage.files(), submission.id()));
-        output.claim(storage.files(), submission.id());
-        return new Submitted(
-                submission.id(), request.videos(), new Jobs(client).submit(submission, storage, order, anew));
-    }
-
-    /** Looks whether the output folder is free for what is asked, or has its labels already. */
-    static void check(JobOutput output, Storage storage, DatasetRequest request) {
-        List<DatasetRequest> same = Stream.of(request.config(), request.config().withEarlierDefaults())
-                .map(config -> new DatasetRequest(
-                        request.name(),
-                        request.manifest(),
-                        request.videos(),
+                () -> request(
+                        storage,
                         config,
-                        request.output(),
-                        request.searchAttributes(),
-                        request.resumeFrom(),
-                        false))
-                .toList();
-        // The folder of an earlier run may have been renamed since.
-        Predicate<String> earlier = owner -> same.stream()
-                .anyMatch(one -> owner.equals(WorkflowIds.dataset(one))
-                        || RunManifest.all(storage.artifacts()).stream()
-                                .anyMatch(run -> owner.equals(WorkflowIds.dataset(one.to(run.name(), run.output())))));
-        output.check(storage.files(), WorkflowIds.dataset(request), earlier);
-    }
-
-    @Override
-    public Labelled finish(Job.Opened job, DatasetResult result) {
-        job.staging().publish(result, job.storage().artifacts());
-        return summarise(job, name, result, Instant.now());
-    }
-
-    /** Writes run.json and the report beside labels that are in their place. */
-    static Labelled summarise(Job.Opened job, String name, DatasetResult result, Instant ended) {
-        SummaryBuilder summaries =
-                new SummaryBuilder(name, job.config(), job.config().pipeline().labelledBy(), job.staging());
-        return summarise(job.folder(), job.staging(), job.storage(), summaries, result, job.started(), ended, true);
-    }
-
-    /** @param report whether the report is written; it takes longer than the labels */
-    static Labelled summarise(
-            RunFolder folder,
-            RunFolder.Staging staging,
-            Storage storage,
-            SummaryBuilder summaries,
-            DatasetResult result,
-            Instant started,
-            Instant ended,
-            boolean report) {
-        ArtifactStore store = storage.artifacts();
-        Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
-        RunSummary summary = summaries.build(result, storage, Location.of(folder.uri()), started, ended);
-        if (report) {
-            CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri(), store, result.outcomes());
-            StepProgress images = staging.progress().tally("images in the report");
-            new HtmlReport(
-                            video -> new CountedFrames(WorkingFrames.toReduce(video, storage, HtmlReport.SIDE), images),
-                            checked::of,
-                            staging.progress())
-                    .write(folder.local(), summary, labelled, store);
-            staging.publishLocal(OutputNames.REPORT);
-            staging.publishLocal(OutputNames.PREVIEW);
-        }
-        new StoredLabels(storage).record(folder, staging, result);
-        staging.write(OutputNames.SUMMARY, summaries.json(summary));
-        // Videos are read from the store, which will be closed.
-        return new Labelled(summary.listing(1), folder.name(OutputNames.REPORT), Location.of(folder.uri()));
-    }
-
-    private record CountedFrames(FrameSource frames, StepProgress progress) implements FrameSource {
-        @Override
-        public RgbImage read(int frame) {
-            progress.finished(0);
-            return frames.read(frame);
-        }
-
-        @Override
-        public String name(int frame) {
-            return frames.name(frame);
-        }
-
-        @Override
-        public void close() {
-            frames.close();
-        }
+                        output.uri(),
+                        attributes,
+                        local.progress(),
+                        notes,
+                        asked -> output.check(storage, asked, others)));
+        // Nobody waits for it here: flowcut result writes its summary.
+        Job.Submission<?, ?> submission = Submissions.labelling(request, result -> result);
+        // A job that is done has to run again where another one has written over its labels.
+        boolean overwritten = others == JobOutput.OtherLabels.REPLACE && !output.isOf(storage.files(), submission.id());
+        output.claim(storage.files(), submission.id());
+        Jobs.Submitted state =
+                new Jobs(client).submit(submission, storage, order, overwritten ? Jobs.Existing.RUN_AGAIN : existing);
+        return new Submitted(submission.id(), request.videos(), state);
     }
 }

@@ -5,9 +5,8 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
-import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
@@ -23,8 +22,8 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Labels a few seconds from the middle of a few videos of a job, and estimates from that how long all of it would take. To be run once. */
-public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Previewed> {
+/** Labels a few seconds from the middle of a few videos of a job, and estimates from that how long all of it would take.  */
+public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewed> {
     private static final Logger LOG = LoggerFactory.getLogger(PreviewJob.class);
 
     private static final int SAMPLED = 3;
@@ -35,15 +34,6 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
     /** Videos whose frames are counted; that reads their files, and fetches those in S3. */
     private static final int COUNTED = 20;
 
-    private final LabelJob whole;
-    private int videos;
-    private long frames;
-    private Instant submitted = Instant.MIN;
-
-    public PreviewJob(LabelJob whole) {
-        this.whole = whole;
-    }
-
     /**
      * A preview, and the estimate for the whole job.
      *
@@ -52,22 +42,18 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
     public record Previewed(LabelJob.Labelled sample, int videos, long frames, boolean exact, double seconds) {}
 
     @Override
-    public Job.Submission<DatasetResult> submission(Job.Opened job, Steps steps) {
-        PipelineConfig config = job.config().pipeline();
-        JobClasses.check(config, job.storage());
-        steps.check().accept(config);
+    public Job.Submission<?, Previewed> submission(Job.Opened job) {
+        PipelineConfig config = job.checkedPipeline();
         LabelJob.Found found = whole.find(
                 job.storage(), config, new KnownVideos(), job.staging().progress(), job.notes());
-        found.keepSummaries(job.storage().files(), Location.of(job.folder().uri()));
+        found.keepSummaries(job.storage().files(), Location.of(job.output()));
         List<VideoSource> all = found.videos();
         List<VideoSource> counted = spread(all, COUNTED);
         Map<VideoSource, VideoProber.Length> lengths = new LinkedHashMap<>();
         List<VideoSource> refused = new ArrayList<>();
         for (VideoSource video : counted) {
             try {
-                VideoProber.Length length = new VideoProber(job.storage()).length(video);
-                frames += length.labelled().count();
-                lengths.put(video, length);
+                lengths.put(video, new VideoProber(job.storage()).length(video));
             } catch (FlowCutException e) {
                 if (e.type() != ErrorType.BAD_INPUT) {
                     throw e;
@@ -77,8 +63,10 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
                 refused.add(video);
             }
         }
-        videos = all.size();
-        frames = Math.round((double) frames * all.size() / counted.size());
+        long inCounted = lengths.values().stream()
+                .mapToLong(length -> length.labelled().count())
+                .sum();
+        long frames = Math.round((double) inCounted * all.size() / counted.size());
         List<VideoSource> chosen = new ArrayList<>();
         PromptSheet sheet = new PromptSheet(job.storage());
         for (VideoSource video : spread(List.copyOf(lengths.keySet()), SAMPLED)) {
@@ -86,16 +74,27 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
         }
         chosen.addAll(refused);
         // Before the labelling, which it may make needless.
-        Location drawn = Location.of(job.folder().uri()).resolve(OutputNames.PROMPTS_SHEET);
+        Location drawn = Location.of(job.output()).resolve(OutputNames.PROMPTS_SHEET);
         if (sheet.isEmpty()) {
             job.storage().files().delete(drawn);
         } else {
             job.storage().files().write(drawn, out -> out.write(sheet.png()));
-            job.notes().accept("the prompts on their frames: " + job.folder().name(OutputNames.PROMPTS_SHEET));
+            job.notes()
+                    .accept("the prompts on their frames: "
+                            + job.staging().folder().name(OutputNames.PROMPTS_SHEET));
         }
-        submitted = Instant.now();
-        return LabelJob.submission(
-                whole.request(job.storage(), chosen, config, job.staging().uri(), false));
+        Instant submitted = Instant.now();
+        DatasetRequest request =
+                whole.request(job.storage(), chosen, config, job.staging().uri(), job.searchAttributes());
+        return Submissions.labelling(request, result -> {
+            double seconds = Duration.between(submitted, Instant.now()).toMillis() / 1e3;
+            return new Previewed(
+                    whole.publish(job, result),
+                    all.size(),
+                    frames,
+                    all.size() <= COUNTED,
+                    seconds * frames / result.frames());
+        });
     }
 
     private static List<VideoSource> spread(List<VideoSource> videos, int most) {
@@ -135,12 +134,5 @@ public final class PreviewJob implements Job.Kind<DatasetResult, PreviewJob.Prev
             LOG.debug("the prompts of {} cannot be drawn", video.videoId(), e);
             return 0;
         }
-    }
-
-    @Override
-    public Previewed finish(Job.Opened job, DatasetResult result) {
-        double seconds = Duration.between(submitted, Instant.now()).toMillis() / 1e3;
-        return new Previewed(
-                whole.finish(job, result), videos, frames, videos <= COUNTED, seconds * frames / result.frames());
     }
 }

@@ -1,8 +1,6 @@
 package io.flowcut.worker.run;
 
-import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
@@ -13,16 +11,15 @@ import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.video.VideoSource;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,19 +48,14 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
             String run,
             boolean attributes,
             StepProgress progress) {
-        Instant started = Instant.now();
-        JobOutput output = JobOutput.of(asked.output());
-        storage.check(output.place());
-        LabelJob job = new LabelJob(asked.inputs(), asked.name().orElseGet(output::name));
-        String staging =
-                output.place().resolve(OutputNames.STAGING).resolve(run).uri();
-        DatasetRequest request = job.request(storage, resolved, staging, attributes, progress, LOG::info, found -> {
-            if (!asked.replace()) {
-                LabelJob.check(output, storage, asGiven(asked, pipeline, found.name(), output));
-            }
-        });
-        DatasetRequest given = asGiven(asked, pipeline, request.name(), output);
-        return new OpenedLabels(request, output.uri(), WorkflowIds.dataset(given), started.toEpochMilli());
+        JobOutput.OtherLabels others = JobOutput.OtherLabels.of(asked.replace());
+        Consumer<DatasetRequest> check =
+                found -> JobOutput.of(asked.output()).check(storage, asGiven(asked, pipeline, found), others);
+        return open(
+                asked,
+                pipeline,
+                run,
+                (job, staging) -> job.request(storage, resolved, staging, attributes, progress, LOG::info, check));
     }
 
     /**
@@ -72,35 +64,39 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
      * @param run as for {@link #open}
      */
     public OpenedLabels openAgain(DatasetRequest first, LabelRequest asked, PipelineConfig pipeline, String run) {
+        List<VideoSource> videos = new ArrayList<>();
+        LabelJob.forEachVideo(
+                storage,
+                first,
+                video -> videos.add(new VideoSource(
+                        video.videoId(), video.uri(), video.frameList(), video.choice(), Optional.empty())));
+        return open(
+                asked,
+                pipeline,
+                run,
+                (job, staging) -> job.request(storage, videos, pipeline, staging, first.searchAttributes()));
+    }
+
+    /** @param request is given the job and its staging folder */
+    private OpenedLabels open(
+            LabelRequest asked,
+            PipelineConfig pipeline,
+            String run,
+            BiFunction<LabelJob, String, DatasetRequest> request) {
+        long started = System.currentTimeMillis();
         JobOutput output = JobOutput.of(asked.output());
         storage.check(output.place());
-        List<VideoSource> videos = new ArrayList<>();
-        try (InputStream in = storage.artifacts().open(first.manifest());
-                MappingIterator<VideoSource> listed =
-                        Json.COMPACT.readerFor(VideoSource.class).readValues(in)) {
-            while (listed.hasNextValue()) {
-                VideoSource video = listed.nextValue();
-                videos.add(new VideoSource(
-                        video.videoId(), video.uri(), video.frameList(), video.choice(), Optional.empty()));
-            }
-        } catch (IOException e) {
-            throw FlowCutException.storage(first.manifest().uri(), "the manifest cannot be read: " + e.getMessage(), e);
-        }
         LabelJob job = new LabelJob(asked.inputs(), asked.name().orElseGet(output::name));
-        String staging =
-                output.place().resolve(OutputNames.STAGING).resolve(run).uri();
-        return new OpenedLabels(
-                job.request(storage, videos, pipeline, staging, first.searchAttributes()),
-                output.uri(),
-                WorkflowIds.dataset(asGiven(asked, pipeline, job.name(), output)),
-                Instant.now().toEpochMilli());
+        DatasetRequest found = request.apply(
+                job, output.place().resolve(OutputNames.STAGING).resolve(run).uri());
+        return new OpenedLabels(found, output.uri(), WorkflowIds.dataset(asGiven(asked, pipeline, found)), started);
     }
 
     /** What tells a request from others: the inputs by their names, for a folder may hold more videos or examples every night. */
-    private static DatasetRequest asGiven(LabelRequest asked, PipelineConfig pipeline, String name, JobOutput output) {
-        String inputs = Sha256.of(String.join("\n", asked.inputs()));
-        return new DatasetRequest(
-                name, new ArtifactRef("", "", inputs, 0), 0, pipeline, output.uri(), false, Optional.empty(), false);
+    private static DatasetRequest asGiven(LabelRequest asked, PipelineConfig pipeline, DatasetRequest found) {
+        ArtifactRef inputs = new ArtifactRef("", "", Sha256.of(String.join("\n", asked.inputs())), 0);
+        return found.of(inputs, 0, pipeline)
+                .to(found.name(), JobOutput.of(asked.output()).uri());
     }
 
     /** Brings finished labels to their place, and writes run.json and the report; after a failure at any point it can be called again. */
@@ -111,19 +107,14 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
             staging.keep(Location.of(request.output()).name());
             JobOutput.of(labels.opened().output())
                     .claim(storage.files(), labels.opened().job());
-            staging.publish(labels.result(), storage.artifacts());
+            staging.publish(labels.result());
             if (config.storage().uri().isBlank()) {
                 // Only the worker inside flowcut self-train gets a request without a shared store.
                 storage.files().write(Location.of(folder.uri()).resolve(OutputNames.STORE_ABOVE), out -> {});
             }
-            SummaryBuilder summaries = new SummaryBuilder(
-                    request.name(),
-                    config.with(request.config()),
-                    request.config().labelledBy(),
-                    staging);
             Instant started = Instant.ofEpochMilli(labels.opened().startedMillis());
-            return LabelJob.summarise(
-                    folder, staging, storage, summaries, labels.result(), started, Instant.now(), true);
+            return new SummaryWriter(staging, request.name(), config.with(request.config()))
+                    .write(labels.result(), started, Instant.now());
         }
     }
 

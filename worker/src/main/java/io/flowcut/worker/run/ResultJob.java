@@ -32,55 +32,36 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
         LocalProgress local = new LocalProgress(listener::note);
         return Job.follow(service, id, DatasetResult.class, listener, stop, () -> {})
                 .map(result -> local.during(
-                        "publishing", () -> write(jobs.describe(id), request, id, copy, result, local.progress())));
+                        "publishing", () -> write(jobs.describe(id), request, copy, result, local.progress())));
     }
 
     private LabelJob.Labelled write(
-            WorkflowExecutionMetadata execution,
+            WorkflowExecutionMetadata job,
             DatasetRequest request,
-            String id,
             Optional<String> copy,
             DatasetResult result,
             StepProgress progress) {
         JobOutput written = JobOutput.of(request.output());
         JobOutput wanted = copy.map(JobOutput::of).orElse(written);
         try (Storage storage = new Storage(config.storage().shared())) {
-            boolean inPlace = wanted.uri().equals(written.uri()) || wanted.isOf(storage.files(), id);
+            boolean inPlace = wanted.uri().equals(written.uri())
+                    || wanted.isOf(storage.files(), job.getExecution().getWorkflowId());
             if (!(inPlace ? wanted : written).hasLabels(storage.files())) {
                 throw FlowCutException.badInput(
                         written.place().toString(),
                         "the job's labels are not there any more; say by --out where they are");
             }
-            return write(
-                    execution,
-                    request,
-                    storage,
-                    wanted,
-                    inPlace ? Optional.empty() : Optional.of(written),
-                    result,
-                    progress);
-        }
-    }
-
-    private LabelJob.Labelled write(
-            WorkflowExecutionMetadata execution,
-            DatasetRequest request,
-            Storage storage,
-            JobOutput wanted,
-            Optional<JobOutput> source,
-            DatasetResult result,
-            StepProgress progress) {
-        try (RunFolder folder = RunFolder.open(wanted.place().toString(), config.storage());
-                RunFolder.Staging staging = folder.stage(storage, progress)) {
-            source.ifPresentOrElse(
-                    labels -> {
-                        staging.copyFrom(labels.uri());
-                        staging.publish(result, storage.artifacts());
-                    },
-                    () -> staging.verify(result, storage.artifacts()));
-            Job.Opened job = new Job.Opened(
-                    config.with(request.config()), service, storage, folder, staging, execution.getStartTime());
-            return LabelJob.summarise(job, request.name(), result, execution.getCloseTime());
+            try (RunFolder folder = RunFolder.open(wanted.place().toString(), config.storage());
+                    RunFolder.Staging staging = folder.stage(storage, progress)) {
+                if (inPlace) {
+                    staging.verify(result);
+                } else {
+                    staging.copyFrom(written.uri());
+                    staging.publish(result);
+                }
+                return new SummaryWriter(staging, request.name(), config.with(request.config()))
+                        .write(result, job.getStartTime(), job.getCloseTime());
+            }
         }
     }
 }

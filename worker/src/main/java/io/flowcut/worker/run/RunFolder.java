@@ -1,7 +1,6 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -67,14 +66,11 @@ final class RunFolder implements AutoCloseable {
      * @throws FlowCutException of type Storage when it cannot be written, or another run works in it
      */
     static RunFolder open(String out, StorageConfig config) {
-        Location given = Location.of(out);
-        Path local = given.path()
-                .map(path -> path.toAbsolutePath().normalize())
-                .orElseGet(() -> config.runFolder(Sha256.of(given.toString())));
+        Location root = root(out);
+        Path local = root.path().orElseGet(() -> config.runFolder(Sha256.of(root.toString())));
         if (Files.exists(local) && !Files.isDirectory(local)) {
             throw FlowCutException.storage(out, "is a file, not a folder", null);
         }
-        Location root = root(out);
         try {
             Files.createDirectories(local.resolve(OutputNames.OWN));
             return new RunFolder(root, local, lock(local.resolve(OutputNames.LOCK), out));
@@ -131,11 +127,12 @@ final class RunFolder implements AutoCloseable {
     /** The same; {@code progress} is told how far publishing is. */
     Staging stage(Storage storage, StepProgress progress) {
         storage.check(root);
-        return new Staging(storage.files(), progress);
+        return new Staging(storage, progress);
     }
 
     /** Outputs that are not at their place yet; closing it removes those that were not published. */
     final class Staging implements AutoCloseable {
+        private final Storage storage;
         private final FileSystem files;
         private final StepProgress progress;
         private final Location all = root.resolve(OutputNames.STAGING);
@@ -143,9 +140,10 @@ final class RunFolder implements AutoCloseable {
         private final Map<String, String> digests = new HashMap<>();
         private boolean kept;
 
-        private Staging(FileSystem files, StepProgress progress) {
+        private Staging(Storage storage, StepProgress progress) {
+            this.storage = storage;
             this.progress = progress;
-            this.files = files;
+            files = storage.files();
             files.list(all, left -> {
                 if (left.location().name().startsWith(TEMPORARY) && isAbandoned(left.location())) {
                     files.deleteAll(left.location());
@@ -161,6 +159,14 @@ final class RunFolder implements AutoCloseable {
                 files.walk(left, file -> old.compareAndSet(true, file.modified().isBefore(oldest)));
             }
             return old.get();
+        }
+
+        RunFolder folder() {
+            return RunFolder.this;
+        }
+
+        Storage storage() {
+            return storage;
         }
 
         /** Where the run's own process says how far it is. */
@@ -209,14 +215,14 @@ final class RunFolder implements AutoCloseable {
          *
          * @throws FlowCutException of type Storage unless the published files are those of the result
          */
-        void publish(DatasetResult result, ArtifactStore store) {
-            publish(List.of(OutputNames.MASKS), result, store);
+        void publish(DatasetResult result) {
+            publish(List.of(OutputNames.MASKS), result);
             // What an unfinished import would go on from is replaced.
             files.delete(root.resolve(OutputNames.IMPORT));
         }
 
         /** The same where only some folders of masks are staged. */
-        void publish(List<String> masks, DatasetResult result, ArtifactStore store) {
+        void publish(List<String> masks, DatasetResult result) {
             // annotations.json leaves the staging folder last, and nothing else there is deleted before: without it,
             // all is at its place.
             if (isStaged(OutputNames.ANNOTATIONS)) {
@@ -231,7 +237,7 @@ final class RunFolder implements AutoCloseable {
                     }
                 }
             }
-            verify(result, store);
+            verify(result);
             kept = false;
         }
 
@@ -251,7 +257,7 @@ final class RunFolder implements AutoCloseable {
         }
 
         /** Makes sure that the published files are those of a result. */
-        void verify(DatasetResult result, ArtifactStore store) {
+        void verify(DatasetResult result) {
             if (!hash(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS).equals(result.digest())) {
                 throw FlowCutException.storage(
                         root.toString(),
@@ -259,7 +265,7 @@ final class RunFolder implements AutoCloseable {
                         null);
             }
             WrittenMasks written = new WrittenMasks(files, root, progress);
-            for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {
+            for (VideoResult video : new Outcomes(storage.artifacts()).labelled(result.outcomes())) {
                 VideoInfo info = video.info();
                 if (written.count(info) != info.labelled().count()) {
                     throw FlowCutException.storage(

@@ -69,9 +69,9 @@ final class StoredLabels {
     }
 
     /** Writes beside published labels which run they are of: in the store another run may take its place. */
-    void record(RunFolder folder, RunFolder.Staging labels, DatasetResult result) {
+    void record(RunFolder.Staging labels, DatasetResult result) {
         Predicate<RunManifest> wanted = run -> run.digest().equals(result.digest());
-        RunManifest.find(store, folder.uri())
+        RunManifest.find(store, labels.folder().uri())
                 .filter(wanted)
                 .or(() -> only(wanted))
                 .ifPresent(run -> labels.write(OutputNames.RUN, out -> out.write(run.json())));
@@ -103,7 +103,7 @@ final class StoredLabels {
                     new Outcomes(store).labelled(corrected).iterator();
             for (JsonNode video : summary.path("videos")) {
                 if (!videos.hasNext()
-                        || !figures(Json.COMPACT.valueToTree(SummaryBuilder.video(videos.next(), null, List.of())))
+                        || !figures(Json.COMPACT.valueToTree(SummaryWriter.video(videos.next(), null, List.of())))
                                 .equals(figures(video))) {
                     return false;
                 }

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
-import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.image.RgbImage;
@@ -112,12 +111,12 @@ class LargeResultTest {
         try (Storage storage = Storage.local(store);
                 RunFolder out = RunFolder.open(folder.resolve("out").toString(), config.storage());
                 RunFolder.Staging staging = out.stage(storage)) {
-            SummaryBuilder summaries = new SummaryBuilder("large", config, "motion", staging);
+            SummaryWriter summaries = new SummaryWriter(staging, "large", config, "motion");
             Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
-            RunSummary summary = summaries.build(result, storage, Location.of(out.uri()), Instant.now(), Instant.now());
+            RunSummary summary = summaries.build(result, Instant.now(), Instant.now());
             new HtmlReport(info -> new BlackFrame(), id -> Corrections.NONE, done -> {})
                     .write(out.local(), summary, labelled, store);
-            staging.write("run.json", summaries.json(summary));
+            summaries.writeWithoutReport(result, summary);
         }
         long peak =
                 heap().stream().mapToLong(pool -> pool.getPeakUsage().getUsed()).sum();

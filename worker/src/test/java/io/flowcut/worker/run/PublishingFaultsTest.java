@@ -254,8 +254,8 @@ class PublishingFaultsTest {
         try (RunFolder run = RunFolder.open(output.toString(), CONFIG.storage());
                 RunFolder.Staging staging = run.stage(storage)) {
             new LabelJob(List.of(), "clips")
-                    .finish(
-                            new Job.Opened(CONFIG, null, storage, run, staging, Instant.now()),
+                    .publish(
+                            new Job.Opened(CONFIG, null, null, staging, Instant.now(), note -> {}),
                             stage(videos, staging.uri()));
         }
     }

@@ -3,15 +3,11 @@ package io.flowcut.workflows.assembly;
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
-import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
-import io.flowcut.workflows.error.RetryPolicy;
-import io.temporal.activity.ActivityCancellationType;
-import io.temporal.activity.ActivityOptions;
 import io.temporal.workflow.Async;
 import io.temporal.workflow.Promise;
 import io.temporal.workflow.Workflow;
@@ -25,14 +21,6 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
     /** Label outputs that are read at a time. */
     static final int PARALLEL_OUTPUTS = 4;
 
-    private static final ActivityOptions OPTIONS = ActivityOptions.newBuilder()
-            .setTaskQueue(TaskQueues.CPU)
-            .setStartToCloseTimeout(Duration.ofHours(12))
-            .setHeartbeatTimeout(Duration.ofMinutes(10))
-            .setRetryOptions(RetryPolicy.STANDARD)
-            .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED)
-            .build();
-
     private final WorkflowStatus status = new WorkflowStatus(this::details);
     private String title = "Assembling a training dataset";
     private int selected;
@@ -42,7 +30,8 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
     public AssemblyResult assembleDataset(AssemblyRequest request) {
         title = "Assembling the training dataset " + Markdown.code(request.name());
         status.begin(Optional.of(request.name()), false);
-        ActivityStubs<AssemblyActivities> activities = new ActivityStubs<>(AssemblyActivities.class, OPTIONS);
+        ActivityStubs<AssemblyActivities> activities =
+                ActivityStubs.onCpu(AssemblyActivities.class, Duration.ofMinutes(10));
         // One more for the writing.
         total = request.labels().size() + 1;
         status.stage("select");

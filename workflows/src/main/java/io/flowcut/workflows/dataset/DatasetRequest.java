@@ -40,6 +40,12 @@ public record DatasetRequest(
                 otherName, manifest, videos, config, otherOutput, searchAttributes, resumeFrom, newerVideos);
     }
 
+    /** The same request for other videos or settings. */
+    public DatasetRequest of(ArtifactRef otherManifest, int count, PipelineConfig settings) {
+        return new DatasetRequest(
+                name, otherManifest, count, settings, output, searchAttributes, resumeFrom, newerVideos);
+    }
+
     /** The same request, to go on from a checkpoint. */
     public DatasetRequest resumingFrom(DatasetCheckpoint checkpoint, boolean newerOutcomes) {
         return new DatasetRequest(

@@ -6,7 +6,6 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
-import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.config.ChunkConfig;
@@ -17,12 +16,9 @@ import io.flowcut.workflows.dataset.DatasetCheckpoint.CarriedVideo;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.error.RetryPolicy;
 import io.flowcut.workflows.video.ClassActivities;
 import io.flowcut.workflows.video.VideoEnd;
 import io.flowcut.workflows.video.VideoInfo;
-import io.temporal.activity.ActivityCancellationType;
-import io.temporal.activity.ActivityOptions;
 import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.TemporalFailure;
 import io.temporal.workflow.CancellationScope;
@@ -140,15 +136,7 @@ public abstract class Labelling<R> implements LabellingControls {
     }
 
     private static <A> ActivityStubs<A> activities(Class<A> type, ChunkConfig chunk) {
-        return new ActivityStubs<>(
-                type,
-                ActivityOptions.newBuilder()
-                        .setTaskQueue(TaskQueues.CPU)
-                        .setStartToCloseTimeout(Duration.ofHours(12))
-                        .setHeartbeatTimeout(Duration.ofSeconds(chunk.heartbeatTimeout()))
-                        .setRetryOptions(RetryPolicy.STANDARD)
-                        .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED)
-                        .build());
+        return ActivityStubs.onCpu(type, Duration.ofSeconds(chunk.heartbeatTimeout()));
     }
 
     /** Labels as many videos as the history of this run holds. */
@@ -317,7 +305,7 @@ public abstract class Labelling<R> implements LabellingControls {
     @Override
     public void videoEnded(@Nullable VideoEnd known, @Nullable Object newer) {
         VideoEnd end = known != null ? known : VideoEnd.fromJson(Objects.requireNonNull(newer));
-        if (end.job().isPresent() && !end.job().equals(VideoWindow.job())) {
+        if (end.job().isPresent() && !end.job().equals(ChildVideos.job())) {
             // An earlier job under this workflow id left it running.
             return;
         }

@@ -1,11 +1,10 @@
 package io.flowcut.workflows.dataset;
 
 import io.flowcut.workflows.ActivityStubs;
-import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
-import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.dataset.ChildVideos.Video;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetCheckpoint.CarriedVideo;
@@ -14,21 +13,12 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoEnd;
-import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoResult;
-import io.flowcut.workflows.video.VideoWorkflow;
-import io.temporal.api.enums.v1.ParentClosePolicy;
-import io.temporal.client.WorkflowExecutionAlreadyStarted;
 import io.temporal.failure.ActivityFailure;
-import io.temporal.failure.ApplicationFailure;
-import io.temporal.failure.CanceledFailure;
 import io.temporal.failure.TemporalFailure;
 import io.temporal.workflow.Async;
-import io.temporal.workflow.CancelExternalWorkflowException;
 import io.temporal.workflow.CancellationScope;
-import io.temporal.workflow.ChildWorkflowOptions;
 import io.temporal.workflow.Promise;
-import io.temporal.workflow.SignalExternalWorkflowException;
 import io.temporal.workflow.Workflow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,10 +36,6 @@ import org.slf4j.Logger;
  *
  * <p>Every video reports its end by a signal to the dataset's workflow, whichever of its runs is at work then. So when
  * the history of a run is full, the next run goes on with the videos in work, and none of them is waited for.
- *
- * <p>A job that was terminated leaves its videos running, under the ids that the next job of the same id needs. They are
- * never adopted: even where the request is the same, the file may have changed since they read it. They are told to give way,
- * and the new workflows find in the store what was finished for the same content and settings.
  */
 final class VideoWindow {
     /** Videos in work at most: for each of them the history keeps room. */
@@ -70,48 +56,17 @@ final class VideoWindow {
     /** Pause between two looks for videos that somebody terminated: they never report. */
     private static final Duration WATCH = Duration.ofHours(1);
 
-    /** How long a cancelled video may take to end. */
-    private static final Duration CANCELLATION = Duration.ofHours(1);
-
     /** Time for a workflow that has reported its end to close; until then no other can have its id. */
     private static final Duration CLOSING = Duration.ofSeconds(5);
 
-    /** First pause before a video is started again whose id is taken; each further one is twice as long. */
-    private static final Duration GIVING_WAY = Duration.ofSeconds(2);
-
-    private static final FailureCause TERMINATED = new FailureCause("Terminated", "somebody terminated its workflow");
-
     private static final Logger LOG = Workflow.getLogger(VideoWindow.class);
-
-    private static final class Video {
-        final PlacedVideo entry;
-        final RunningVideo names;
-
-        /** What its report must say of the job; empty where any report is its own. */
-        Optional<String> job = Optional.empty();
-
-        boolean started;
-        boolean paused;
-
-        Video(PlacedVideo entry, boolean started) {
-            this.entry = entry;
-            this.started = started;
-            String videoId = entry.video().videoId();
-            names = new RunningVideo(
-                    videoId, WorkflowIds.video(Workflow.getInfo().getWorkflowId(), videoId));
-        }
-    }
 
     private final DatasetRequest request;
     private final ActivityStubs<DatasetActivities> activities;
     private final WorkflowStatus status;
     private final Consumer<VideoOutcome> onOutcome;
-    private final Map<String, VideoEnd> ends;
+    private final ChildVideos children;
     private final int eventsAtTheEnd;
-
-    /** Whether this run was begun by a release that adopted any video under the id that it needed. */
-    private final boolean adopts =
-            Workflow.getVersion("no adoption", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
 
     private final Map<Integer, VideoOutcome> outcomes = new TreeMap<>();
     private final Map<Integer, Video> inWork = new LinkedHashMap<>();
@@ -138,7 +93,7 @@ final class VideoWindow {
         this.activities = activities;
         this.status = status;
         this.onOutcome = onOutcome;
-        this.ends = ends;
+        children = new ChildVideos(request, ends);
         this.eventsAtTheEnd = eventsAtTheEnd;
     }
 
@@ -149,7 +104,7 @@ final class VideoWindow {
     /** The videos that the next run goes on with; what is known of them may change until this run ends. */
     List<CarriedVideo> carried() {
         return inWork.values().stream()
-                .map(video -> new CarriedVideo(video.entry, end(video)))
+                .map(video -> new CarriedVideo(video.entry, video.end()))
                 .toList();
     }
 
@@ -164,10 +119,7 @@ final class VideoWindow {
         CancellationScope work = Workflow.newCancellationScope(() -> guard(() -> {
             begin(this::passOnPauses);
             begin(this::watch);
-            for (CarriedVideo carried : before) {
-                carried.end().ifPresent(end -> ends.put(end.videoId(), end));
-                begin(new Video(carried.entry(), true));
-            }
+            before.forEach(carried -> begin(children.carriedOver(carried)));
             beginOthers(videos);
             Workflow.await(() -> failure.isPresent() || inWork.isEmpty() || isFull());
             full = !inWork.isEmpty();
@@ -201,7 +153,7 @@ final class VideoWindow {
     void settle() {
         Workflow.await(() -> failure.isPresent()
                 || inWork.values().stream()
-                        .allMatch(video -> end(video).isPresent() || (video.started && !mustBeTold(video))));
+                        .allMatch(video -> video.end().isPresent() || (video.started && !mustBeTold(video))));
     }
 
     private void beginOthers(PagedVideos videos) {
@@ -214,7 +166,7 @@ final class VideoWindow {
             PlacedVideo video = videos.next();
             // Reading the next page may have taken time.
             Workflow.await(() -> failure.isPresent() || !status.paused());
-            begin(new Video(video, false));
+            begin(children.next(video));
         }
     }
 
@@ -240,9 +192,9 @@ final class VideoWindow {
     private void label(Video video) {
         for (int attempt = 1; ; attempt++) {
             if (!video.started) {
-                start(video);
+                video.start();
             }
-            VideoEnd end = awaitEnd(video);
+            VideoEnd end = video.awaitEnd();
             if (end.result().isPresent()) {
                 status.awaitRunning();
             }
@@ -258,7 +210,7 @@ final class VideoWindow {
             boolean tracksLost = end.result().isPresent()
                     && cause.isPresent()
                     && cause.get().type().equals(ErrorType.LOST_ARTIFACT.typeName());
-            if (attempt == MOST_ATTEMPTS || !(tracksLost || cause.equals(Optional.of(TERMINATED)))) {
+            if (attempt == MOST_ATTEMPTS || !(tracksLost || cause.equals(Optional.of(ChildVideos.TERMINATED)))) {
                 finish(outcome);
                 return;
             }
@@ -305,141 +257,17 @@ final class VideoWindow {
         }
     }
 
-    private Optional<VideoEnd> end(Video video) {
-        return Optional.ofNullable(ends.get(video.names.videoId()))
-                .filter(end -> video.job.isEmpty() || video.job.equals(end.job()));
-    }
-
-    /** Waits for the report of a video; cancels the video when this is cancelled. */
-    private VideoEnd awaitEnd(Video video) {
-        try {
-            Workflow.await(() -> end(video).isPresent());
-        } catch (CanceledFailure e) {
-            Workflow.newDetachedCancellationScope(() -> cancel(video)).run();
-            throw e;
-        }
-        return end(video).orElseThrow();
-    }
-
-    /** Tells this job, in all of its runs, from other jobs under the same workflow id. */
-    static Optional<String> job() {
-        return Optional.of(Workflow.getInfo().getFirstExecutionRunId());
-    }
-
-    private void start(Video video) {
-        video.paused = false;
-        video.job = adopts ? Optional.empty() : job();
-        for (Duration pause = GIVING_WAY; !startChild(video); pause = pause.multipliedBy(2)) {
-            if (adopts) {
-                askToReport(video);
-                break;
-            }
-            if (pause.compareTo(CANCELLATION) > 0) {
-                fail(
-                        video,
-                        new FailureCause(
-                                ErrorType.CONFIG.typeName(),
-                                "another workflow has the id " + video.names.workflowId() + " and does not end"));
-                break;
-            }
-            // A signal, and no cancellation: a workflow of the user's that happens to have this id takes no harm.
-            reach(video, VideoWorkflow::giveWay);
-            Workflow.sleep(pause);
-        }
-        video.started = true;
-    }
-
-    /** Starts the workflow of a video; returns false when a running one has its id. */
-    private boolean startChild(Video video) {
-        ends.remove(video.names.videoId());
-        VideoRequest labelling = new VideoRequest(
-                video.entry.video(),
-                request.config(),
-                Optional.of(request.name()),
-                request.searchAttributes(),
-                Optional.empty(),
-                0,
-                Optional.of(Workflow.getInfo().getWorkflowId()),
-                video.job);
-        VideoWorkflow workflow = Workflow.newChildWorkflowStub(
-                VideoWorkflow.class,
-                ChildWorkflowOptions.newBuilder()
-                        .setWorkflowId(video.names.workflowId())
-                        .setStaticSummary("Label the video " + Markdown.code(video.names.videoId()))
-                        .setStaticDetails("Source: "
-                                + Markdown.longCode(video.entry.video().uri()))
-                        .setParentClosePolicy(ParentClosePolicy.PARENT_CLOSE_POLICY_ABANDON)
-                        .setMemo(Map.of(
-                                "dataset",
-                                request.name(),
-                                "video",
-                                video.entry.video().uri()))
-                        .build());
-        try {
-            // Detached, since a video is cancelled in one way, whichever run started it.
-            Workflow.newDetachedCancellationScope(() -> {
-                        Async.function(workflow::labelVideo, labelling).handle((result, reportedAnyway) -> result);
-                        Workflow.getWorkflowExecution(workflow).get();
-                    })
-                    .run();
-            return true;
-        } catch (TemporalFailure e) {
-            if (!(e.getCause() instanceof WorkflowExecutionAlreadyStarted)) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    private void cancel(Video video) {
-        try {
-            Workflow.newUntypedExternalWorkflowStub(video.names.workflowId()).cancel();
-            if (!Workflow.await(CANCELLATION, () -> end(video).isPresent())) {
-                LOG.warn("{} was told to stop and did not say that it has", video.names.workflowId());
-            }
-        } catch (CancelExternalWorkflowException | ApplicationFailure e) {
-            LOG.debug("{} ended before it could be cancelled", video.names.workflowId(), e);
-        }
-    }
-
-    /** Asks a video to report its end to this workflow. One that is gone without a report was terminated. */
-    private void askToReport(Video video) {
-        String dataset = Workflow.getInfo().getWorkflowId();
-        if (!reach(video, workflow -> workflow.reportTo(dataset))) {
-            fail(video, TERMINATED);
-        }
-    }
-
-    /** Reports for a video that cannot do so itself, unless it has. */
-    private void fail(Video video, FailureCause cause) {
-        String videoId = video.names.videoId();
-        if (end(video).isEmpty()) {
-            ends.put(videoId, VideoEnd.failed(videoId, cause, GpuUse.NONE).of(video.job));
-        }
-    }
-
-    /** Sends a signal to a video; returns whether its workflow was there to receive it. */
-    private static boolean reach(Video video, Consumer<VideoWorkflow> signal) {
-        try {
-            signal.accept(Workflow.newExternalWorkflowStub(VideoWorkflow.class, video.names.workflowId()));
-            return true;
-        } catch (SignalExternalWorkflowException | ApplicationFailure e) {
-            LOG.debug("{} has ended", video.names.workflowId(), e);
-            return false;
-        }
-    }
-
     /** Finds videos that somebody terminated. */
     private void watch() {
         while (!Workflow.await(WATCH, () -> closed || full)) {
             List<Video> awaited = inWork.values().stream()
-                    .filter(video -> video.started && end(video).isEmpty())
+                    .filter(video -> video.started && video.end().isEmpty())
                     .toList();
             if (!hasRoom(EVENTS_TO_ASK * awaited.size() + EVENTS_TO_START)) {
                 full = true;
                 return;
             }
-            each(awaited, this::askToReport);
+            each(awaited, Video::askToReport);
         }
     }
 
@@ -448,15 +276,12 @@ final class VideoWindow {
         while (!closed) {
             Workflow.await(() -> closed || inWork.values().stream().anyMatch(this::mustBeTold));
             boolean pause = status.paused();
-            each(inWork.values().stream().filter(this::mustBeTold).toList(), video -> {
-                reach(video, pause ? VideoWorkflow::pause : VideoWorkflow::resume);
-                video.paused = pause;
-            });
+            each(inWork.values().stream().filter(this::mustBeTold).toList(), video -> video.tell(pause));
         }
     }
 
     private boolean mustBeTold(Video video) {
-        return video.started && end(video).isEmpty() && video.paused != status.paused();
+        return video.mustBeTold(status.paused());
     }
 
     private static void each(List<Video> videos, Consumer<Video> action) {
@@ -473,7 +298,7 @@ final class VideoWindow {
     private boolean hasRoom(int events) {
         int needed = eventsAtTheEnd + events + exports * HistoryBudget.EVENTS_PER_ACTIVITY;
         for (Video video : inWork.values()) {
-            needed += (video.started ? 0 : EVENTS_TO_START) + (end(video).isPresent() ? 0 : EVENTS_TO_END);
+            needed += (video.started ? 0 : EVENTS_TO_START) + (video.end().isPresent() ? 0 : EVENTS_TO_END);
         }
         return HistoryBudget.allows(needed);
     }

@@ -1,11 +1,7 @@
 package io.flowcut.workflows.request;
 
 import io.flowcut.workflows.ActivityStubs;
-import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.error.FailureCause;
-import io.flowcut.workflows.error.RetryPolicy;
-import io.temporal.activity.ActivityCancellationType;
-import io.temporal.activity.ActivityOptions;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.ApplicationFailure;
 import io.temporal.workflow.CancellationScope;
@@ -22,15 +18,7 @@ final class Requests {
     }
 
     static <A> ActivityStubs<A> activities(Class<A> type) {
-        return new ActivityStubs<>(
-                type,
-                ActivityOptions.newBuilder()
-                        .setTaskQueue(TaskQueues.CPU)
-                        .setStartToCloseTimeout(Duration.ofHours(12))
-                        .setHeartbeatTimeout(Duration.ofMinutes(1))
-                        .setRetryOptions(RetryPolicy.STANDARD)
-                        .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED)
-                        .build());
+        return ActivityStubs.onCpu(type, Duration.ofMinutes(1));
     }
 
     /**

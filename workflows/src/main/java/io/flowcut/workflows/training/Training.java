@@ -10,7 +10,6 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.error.RetryPolicy;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
@@ -19,8 +18,6 @@ import io.flowcut.workflows.training.TrainingActivities.LabelsRequest;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import io.flowcut.workflows.training.TrainingRequest.TrainingState;
-import io.temporal.activity.ActivityCancellationType;
-import io.temporal.activity.ActivityOptions;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.TemporalFailure;
 import io.temporal.workflow.Async;
@@ -46,12 +43,9 @@ public abstract class Training implements TrainingControls {
     private static final Logger LOG = Workflow.getLogger(Training.class);
 
     private final WorkflowStatus status = new WorkflowStatus(this::details);
-    private final ActivityStubs<TrainingActivities> trainer =
-            new ActivityStubs<>(TrainingActivities.class, options(TaskQueues.TRAINING));
-    private final ActivityStubs<TrainingActivities> cpu =
-            new ActivityStubs<>(TrainingActivities.class, options(TaskQueues.CPU));
-    private final ActivityStubs<TrackingActivities> tracking =
-            new ActivityStubs<>(TrackingActivities.class, options(TaskQueues.CPU));
+    private final ActivityStubs<TrainingActivities> trainer = activities(TrainingActivities.class, TaskQueues.TRAINING);
+    private final ActivityStubs<TrainingActivities> cpu = activities(TrainingActivities.class, TaskQueues.CPU);
+    private final ActivityStubs<TrackingActivities> tracking = activities(TrackingActivities.class, TaskQueues.CPU);
     private final List<RoundResult> finished = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private Optional<RoundTraining> training = Optional.empty();
@@ -296,14 +290,7 @@ public abstract class Training implements TrainingControls {
         status.resume();
     }
 
-    private static ActivityOptions options(String queue) {
-        return ActivityOptions.newBuilder()
-                .setTaskQueue(queue)
-                .setStartToCloseTimeout(Duration.ofDays(1))
-                .setHeartbeatTimeout(Duration.ofSeconds(30))
-                .setRetryOptions(RetryPolicy.STANDARD)
-                // A cancelled leg keeps a checkpoint first, and its result counts.
-                .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED)
-                .build();
+    private static <A> ActivityStubs<A> activities(Class<A> type, String queue) {
+        return ActivityStubs.on(queue, type, Duration.ofSeconds(30), Duration.ofDays(1));
     }
 }

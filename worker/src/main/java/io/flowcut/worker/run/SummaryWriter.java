@@ -3,24 +3,29 @@ package io.flowcut.worker.run;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CompleteFrames;
 import io.flowcut.activities.corrections.Sample;
 import io.flowcut.activities.formats.labels.LabelSummary;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.BuildInfo;
+import io.flowcut.worker.report.HtmlReport;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.report.RunSummary.Digests;
 import io.flowcut.worker.report.RunSummary.Model;
@@ -48,8 +53,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Puts together what a finished run was. */
-final class SummaryBuilder {
+/** Writes run.json and the report beside labels that are in their place, however these came there. */
+final class SummaryWriter {
     private static final ObjectMapper JSON = new ObjectMapper()
             .enable(SerializationFeature.INDENT_OUTPUT)
             .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
@@ -58,21 +63,53 @@ final class SummaryBuilder {
     private final FlowCutConfig config;
     private final String labelledBy;
     private final RunFolder.Staging outputs;
+    private final Storage storage;
+    private final Location folder;
 
-    /**
-     * @param name name of the dataset
-     * @param labelledBy how the labels were made, see {@link RunSummary}
-     * @param outputs the published outputs
-     */
-    SummaryBuilder(String name, FlowCutConfig config, String labelledBy, RunFolder.Staging outputs) {
+    /** For labels that were made as the settings say. */
+    SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config) {
+        this(outputs, name, config, config.pipeline().labelledBy());
+    }
+
+    /** @param name name of the dataset */
+    SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config, String labelledBy) {
         this.name = name;
         this.config = config;
         this.labelledBy = labelledBy;
         this.outputs = outputs;
+        storage = outputs.storage();
+        folder = Location.of(outputs.folder().uri());
     }
 
-    /** @param folder the output folder */
-    RunSummary build(DatasetResult result, Storage storage, Location folder, Instant started, Instant ended) {
+    /** Writes the report, and then run.json. */
+    LabelJob.Labelled write(DatasetResult result, Instant started, Instant ended) {
+        RunSummary summary = build(result, started, ended);
+        ArtifactStore store = storage.artifacts();
+        CheckedTracks checked =
+                new CheckedTracks(storage.files(), outputs.folder().uri(), store, result.outcomes());
+        StepProgress images = outputs.progress().tally("images in the report");
+        new HtmlReport(
+                        video -> new CountedFrames(WorkingFrames.toReduce(video, storage, HtmlReport.SIDE), images),
+                        checked::of,
+                        outputs.progress())
+                .write(outputs.folder().local(), summary, new Outcomes(store).labelled(result.outcomes()), store);
+        outputs.publishLocal(OutputNames.REPORT);
+        outputs.publishLocal(OutputNames.PREVIEW);
+        writeWithoutReport(result, summary);
+        // Videos are read from the store, which will be closed.
+        return new LabelJob.Labelled(summary.listing(1), outputs.folder().name(OutputNames.REPORT), folder);
+    }
+
+    /** Writes run.json alone; the report takes longer than the labels. */
+    void writeWithoutReport(DatasetResult result, RunSummary summary) {
+        new StoredLabels(storage).record(outputs, result);
+        outputs.write(OutputNames.SUMMARY, out -> {
+            JSON.writeValue(out, summary);
+            out.write('\n');
+        });
+    }
+
+    RunSummary build(DatasetResult result, Instant started, Instant ended) {
         ArtifactStore store = storage.artifacts();
         CompleteFrames complete = new CompleteFrames(storage.files(), folder, store);
         WaitingObjects waiting = new WaitingObjects(storage.files(), folder);
@@ -97,8 +134,8 @@ final class SummaryBuilder {
                         result.tracks(),
                         result.segments()),
                 result.classes().orElse(null),
-                prompted ? prompts(storage, folder) : null,
-                estimate(storage, folder, result).orElse(null),
+                prompted ? prompts() : null,
+                estimate(result).orElse(null),
                 new Digests(
                         inputsDigest(labelled),
                         outputs.digest(OutputNames.ANNOTATIONS),
@@ -119,7 +156,7 @@ final class SummaryBuilder {
     }
 
     /** None where an earlier release has read them. */
-    private static List<LabelSummary> prompts(Storage storage, Location folder) {
+    private List<LabelSummary> prompts() {
         Location file = folder.resolve(OutputNames.PROMPTS);
         Optional<byte[]> kept = storage.files().read(file);
         try {
@@ -130,7 +167,7 @@ final class SummaryBuilder {
     }
 
     /** A sample is of the tracks that were found, which the manifest of these labels has first. */
-    private static Optional<Estimate> estimate(Storage storage, Location folder, DatasetResult result) {
+    private Optional<Estimate> estimate(DatasetResult result) {
         return RunManifest.find(storage.artifacts(), folder.uri())
                 .filter(run -> run.digest().equals(result.digest()))
                 .flatMap(run -> Sample.read(
@@ -174,14 +211,6 @@ final class SummaryBuilder {
         return config.pipeline().features().byNetwork()
                 ? "to the network most tokens are alike (try a higher ncut.tau), or nothing moves"
                 : "objects hardly move, are very small, or are seen too briefly";
-    }
-
-    /** What run.json holds. */
-    Content json(RunSummary summary) {
-        return out -> {
-            JSON.writeValue(out, summary);
-            out.write('\n');
-        };
     }
 
     static Video video(VideoResult result, @Nullable Rle ignored, List<FrameRange> complete) {
@@ -242,5 +271,23 @@ final class SummaryBuilder {
             digest.bytes(video.info().digest().getBytes(StandardCharsets.US_ASCII));
         }
         return digest.hex();
+    }
+
+    private record CountedFrames(FrameSource frames, StepProgress progress) implements FrameSource {
+        @Override
+        public RgbImage read(int frame) {
+            progress.finished(0);
+            return frames.read(frame);
+        }
+
+        @Override
+        public String name(int frame) {
+            return frames.name(frame);
+        }
+
+        @Override
+        public void close() {
+            frames.close();
+        }
     }
 }

@@ -1,0 +1,164 @@
+package io.flowcut.worker.run;
+
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.api.SelfTrain;
+import io.flowcut.workflows.api.SelfTrainRequest;
+import io.flowcut.workflows.api.SelfTrainResult;
+import io.flowcut.workflows.assembly.AssemblyRequest;
+import io.flowcut.workflows.assembly.AssemblyResult;
+import io.flowcut.workflows.assembly.AssemblyWorkflow;
+import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.dataset.DatasetWorkflow;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.training.TrainingResult;
+import io.flowcut.workflows.training.TrainingWorkflow;
+import io.temporal.client.WorkflowOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** What the service is asked to do for each kind of job, and what Temporal's UI shows of it. */
+public final class Submissions {
+    private Submissions() {}
+
+    /** @param finish brings the labels to their place, or summarises them there */
+    static <T> Job.Submission<DatasetResult, T> labelling(DatasetRequest request, Function<DatasetResult, T> finish) {
+        WorkflowOptions shown = shown(
+                "Label " + Markdown.count(request.videos(), "video") + " as",
+                request.name(),
+                "Method: " + Markdown.longCode(request.config().labelledBy()),
+                Map.of("dataset", request.name(), "videos", request.videos()));
+        return new Job.Submission<>(
+                DatasetWorkflow.class, WorkflowIds.dataset(request), request, shown, DatasetResult.class, finish);
+    }
+
+    /**
+     * Puts a training dataset together.
+     *
+     * @param labels output folders of labelling runs and annotated datasets, or their URIs
+     */
+    public static Job.Kind<AssemblyResult> assembly(List<String> labels, String name) {
+        if (labels.size() > AssemblyRequest.MOST_LABELS) {
+            throw FlowCutException.badInput(
+                    labels.size() + " label outputs", "at most " + AssemblyRequest.MOST_LABELS + " at a time");
+        }
+        return job -> {
+            List<String> uris = labels.stream()
+                    .map(given -> uri(
+                            given,
+                            Files::exists,
+                            "no such folder; expected the output folder of flowcut label, or a dataset"))
+                    .toList();
+            AssemblyRequest request =
+                    new AssemblyRequest(name, uris, job.config().assembly(), job.output());
+            WorkflowOptions shown =
+                    shown("Assemble the training dataset", name, output(request.output()), Map.of("dataset", name));
+            return new Job.Submission<>(
+                    AssemblyWorkflow.class,
+                    WorkflowIds.assembly(request),
+                    request,
+                    shown,
+                    AssemblyResult.class,
+                    made -> made);
+        };
+    }
+
+    /**
+     * Trains a model on an assembled dataset.
+     *
+     * @param model name in MLflow's registry that the model becomes a version of; empty: it is not registered
+     */
+    public static Job.Kind<TrainingResult> training(String dataset, String name, Optional<String> model) {
+        return job -> {
+            String uri = uri(
+                    dataset,
+                    folder -> Files.isRegularFile(folder.resolve("dataset.json")),
+                    "no dataset.json there; expected what flowcut dataset assemble wrote");
+            TrainingRequest request = new TrainingRequest(
+                    name, uri, job.output(), job.config().training(), model, job.searchAttributes(), Optional.empty());
+            WorkflowOptions shown = shown("Train the model", name, output(request.output()), Map.of("training", name));
+            return new Job.Submission<>(
+                    TrainingWorkflow.class,
+                    WorkflowIds.training(request),
+                    request,
+                    shown,
+                    TrainingResult.class,
+                    made -> made);
+        };
+    }
+
+    /** Labels videos, trains a model on the labels, and labels the videos again with it, by the workflow that other applications start. */
+    public static Job.Kind<SelfTrainResult> selfTraining(List<String> inputs, String name, Optional<String> model) {
+        return job -> {
+            job.checkedPipeline();
+            Map<String, Object> settings = forAllWorkers(job.config());
+            List<String> places = inputs.stream().map(Submissions::absolute).toList();
+            String out = JobOutput.of(job.output()).uri();
+            SelfTrainRequest request =
+                    new SelfTrainRequest(places, out, settings, Optional.of(name), model, /* replace= */ true);
+            String id = WorkflowIds.selfTraining(name, places, out, settings);
+            WorkflowOptions shown = shown("Self-train", name, output(out), Map.of("dataset", name));
+            return new Job.Submission<>(SelfTrain.class, id, request, shown, SelfTrainResult.class, made -> made);
+        };
+    }
+
+    /** The settings of a request, which names places as every worker finds them. */
+    private static Map<String, Object> forAllWorkers(FlowCutConfig config) {
+        Map<String, Object> settings = ConfigLoader.asRequest(config);
+        for (String key : List.of("footage.region", "footage.ignore")) {
+            settings.computeIfPresent(
+                    key,
+                    (any, shapes) -> FootageConfig.shapes(shapes.toString()).stream()
+                            .map(shape -> FootageConfig.isRectangle(shape) ? shape : absolute(shape))
+                            .collect(Collectors.joining(";")));
+        }
+        for (String key : List.of("classes.examples", "prompts.path")) {
+            settings.computeIfPresent(key, (any, path) -> absolute(path.toString()));
+        }
+        config.pipeline().classes().file().ifPresent(file -> settings.put("classes.names", absolute(file)));
+        return settings;
+    }
+
+    private static String absolute(String place) {
+        return Location.of(place)
+                .path()
+                .map(path -> path.toAbsolutePath().normalize().toString())
+                .orElse(place);
+    }
+
+    /** A path is looked at here, so that a typing error is refused before the job starts. */
+    private static String uri(String given, Predicate<Path> usable, String otherwise) {
+        if (Location.of(given).path().isEmpty() || given.startsWith("file:")) {
+            return given;
+        }
+        Path place = Path.of(given).toAbsolutePath().normalize();
+        if (!usable.test(place)) {
+            throw FlowCutException.badInput(given, otherwise);
+        }
+        return place.toUri().toString();
+    }
+
+    private static String output(String uri) {
+        return "Output: " + Markdown.longCode(uri);
+    }
+
+    private static WorkflowOptions shown(String action, String name, String details, Map<String, Object> memo) {
+        return WorkflowOptions.newBuilder()
+                .setStaticSummary(action + " " + Markdown.code(name))
+                .setStaticDetails(details)
+                .setMemo(memo)
+                .build();
+    }
+}
