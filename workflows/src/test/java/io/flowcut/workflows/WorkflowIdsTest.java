@@ -2,13 +2,18 @@ package io.flowcut.workflows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.workflows.assembly.AssemblyRequest;
+import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.NcutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.dataset.DatasetCheckpoint;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.testing.LabellingWorkers;
+import io.flowcut.workflows.training.TrainingRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +24,31 @@ class WorkflowIdsTest {
         ArtifactRef manifest = new ArtifactRef(
                 manifestUri, "application/jsonl", String.valueOf(digit).repeat(64), 10);
         return new DatasetRequest(name, manifest, 3, config, "file:/out", false, Optional.empty(), false);
+    }
+
+    /** Otherwise a command would start a second job beside the one that the release has begun. */
+    @Test
+    void jobsHaveTheIdsThatTheLastReleaseGivesThem() {
+        ArtifactRef manifest = new ArtifactRef("", "", "0".repeat(64), 0);
+        assertThat(List.of(
+                        WorkflowIds.dataset(new DatasetRequest(
+                                "a b", manifest, 2, CONFIG, "file:/out/", false, Optional.empty(), false)),
+                        WorkflowIds.assembly(
+                                new AssemblyRequest("a b", List.of("file:/in/"), AssemblyConfig.DEFAULT, "file:/out/")),
+                        WorkflowIds.training(new TrainingRequest(
+                                "a b",
+                                "file:/in/",
+                                "file:/out/",
+                                TrainingConfig.DEFAULT,
+                                Optional.empty(),
+                                false,
+                                Optional.empty())),
+                        WorkflowIds.selfTraining("a b", List.of("/in"), "file:/out/", Map.of("training.steps", 5))))
+                .containsExactly(
+                        "flowcut-a-b-237c2ab7ade4683e",
+                        "flowcut-assembly-a-b-ad75e78c0c6becdc",
+                        "flowcut-training-a-b-ea1cd54f0da493de",
+                        "flowcut-self-training-a-b-a369569a1ed08072");
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,5 +213,17 @@ class ConfigLoaderTest {
             assertThatThrownBy(() -> ConfigLoader.ofRequest(Map.of("footage.fps", text), PipelineConfig.DEFAULT))
                     .hasMessageContaining("footage.fps");
         }
+    }
+
+    @Test
+    void changingOneSettingKeepsAllOthersAndThePreset() {
+        ConfigLoader loader = new ConfigLoader(Map.of());
+        List<String> given =
+                List.of("detector.model=d", "classes.names=a,b", "footage.start=1:30", "footage.region=0,0,9,9");
+        List<String> more = Stream.concat(given.stream(), Stream.of("detector.withMotion=true"))
+                .toList();
+        Map<String, Object> preset = Preset.Training.R50.settings();
+        assertThat(loader.load(preset, Optional.empty(), given).with("detector.withMotion", true))
+                .isEqualTo(loader.load(preset, Optional.empty(), more));
     }
 }
