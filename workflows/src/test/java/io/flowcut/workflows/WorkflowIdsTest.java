@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.DatasetConfig;
+import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.NcutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -95,7 +96,8 @@ class WorkflowIdsTest {
                 CONFIG.classes(),
                 CONFIG.instances(),
                 CONFIG.detector(),
-                CONFIG.prompts());
+                CONFIG.prompts(),
+                FixedConfig.DEFAULT);
 
         assertThat(WorkflowIds.dataset(request("clips", "file:/a", '2', CONFIG)))
                 .isNotEqualTo(id);

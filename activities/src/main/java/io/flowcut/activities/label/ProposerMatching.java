@@ -1,7 +1,6 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.classes.ClassDefinitions;
@@ -14,6 +13,7 @@ import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackCombination;
 import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.Plan;
@@ -32,20 +32,20 @@ import java.util.stream.Stream;
  *
  * @param video the whole video
  */
-record ProposerMatching(ArtifactStore store, VideoInfo video, VideoWork work, StepProgress progress) {
+record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress progress) {
     MatchingResult process() {
         List<Proposer> proposers = work.proposers().stream()
-                .filter(proposer -> !proposer.isIdle(work.keys(), store))
+                .filter(proposer -> !proposer.isIdle(work.keys(), host.store()))
                 .toList();
         Plan plan = work.keys().config().plan();
-        List<Integer> shots = new Shots(store, work.keys()).starts();
+        List<Integer> shots = new Shots(host.store(), work.keys()).starts();
         List<MatchingResult> parts =
                 proposers.stream().map(proposer -> match(proposer, shots)).toList();
         boolean prompted = proposers.get(0).tracking().prompts();
         if (parts.size() == 1 && !prompted) {
             return named(parts.get(0), proposers, false);
         }
-        MatchingResult combined = new VideoMatching(store)
+        MatchingResult combined = new VideoMatching(host.store())
                 .combine(
                         video,
                         parts,
@@ -55,7 +55,7 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, VideoWork work, St
                         (tracks, spill) -> combine(tracks, proposers, plan, spill),
                         progress);
         Set<String> used = new HashSet<>();
-        VideoTracks.forEach(store, combined.tracks(), progress, track -> used.add(track.className()));
+        VideoTracks.forEach(host.store(), combined.tracks(), progress, track -> used.add(track.className()));
         return named(combined, proposers, used.contains(ClassNames.NONE));
     }
 
@@ -68,14 +68,17 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, VideoWork work, St
         // The masks of chunks are among what is kept of these.
         List<VideoMatching.Chunk> windows = segmenter.storesChunks() ? List.of() : masks;
         VideoMatching.Sources sources = new VideoMatching.Sources(
-                ComputedList.of(keys.chunks(), chunk -> new VideoMatching.Chunk(chunk, keys.coarseFlow(chunk))),
+                keys.config().plan().needsFlow()
+                        ? ComputedList.of(
+                                keys.chunks(), chunk -> new VideoMatching.Chunk(chunk, keys.coarseFlow(chunk)))
+                        : List.of(),
                 masks,
                 () -> Stream.concat(
                                 ComputedList.of(keys.chunks(), chunk -> work.kept(proposer, chunk)).stream(),
                                 windows.stream().map(window -> List.of(window.key())))
                         .flatMap(List::stream)
                         .iterator());
-        return new VideoMatching(store)
+        return new VideoMatching(host.store())
                 .process(
                         video,
                         sources,
@@ -90,7 +93,7 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, VideoWork work, St
         StepProgress frames = progress.tally("frames combined");
         Runnable alive = () -> frames.finished(0);
         List<List<Track>> all = new ArrayList<>(found);
-        all.set(0, proposers.get(0).withGivenMasks(all.get(0), video, store, spill, progress));
+        all.set(0, proposers.get(0).withGivenMasks(all.get(0), video, host.store(), spill, progress));
         List<Track> tracks = all.get(all.size() - 1);
         for (int i = all.size() - 2; i >= 0; i--) {
             TrackCombination.Masks preferred = proposers.get(i).tracking().prompts()
@@ -103,9 +106,9 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, VideoWork work, St
     }
 
     private List<Track> admitted(List<Track> weak, Proposer stronger) {
-        View view = View.of(video, store);
+        View view = View.of(video, host.store());
         BitSet exclusive = new BitSet();
-        stronger.exclusiveFrames(work.keys(), store).stream()
+        stronger.exclusiveFrames(work.keys(), host, progress).stream()
                 .flatMap(view::span)
                 .forEach(exclusive::set);
         return exclusive.isEmpty()
@@ -122,21 +125,21 @@ record ProposerMatching(ArtifactStore store, VideoInfo video, VideoWork work, St
     /** @param unnamed whether a track has no class */
     private MatchingResult named(MatchingResult matched, List<Proposer> proposers, boolean unnamed) {
         List<Proposer> naming = proposers.stream()
-                .filter(proposer -> !proposer.classes(store).isEmpty())
+                .filter(proposer -> !proposer.classes(host.store()).isEmpty())
                 .toList();
         if (naming.isEmpty()) {
             return matched;
         }
         List<ClassDefinitions.Definition> classes = Stream.concat(
-                        naming.stream().flatMap(proposer -> proposer.classes(store).stream()),
+                        naming.stream().flatMap(proposer -> proposer.classes(host.store()).stream()),
                         unnamed ? Stream.of(ClassNames.NONE) : Stream.empty())
                 .distinct()
                 .map(ClassDefinitions.Definition::of)
                 .toList();
         return matched.with(new Naming(
                 naming.get(0).name(),
-                new ClassDefinitions(classes, List.of()).store(store),
-                JsonLines.store(store, List.of()),
+                new ClassDefinitions(classes, List.of()).store(host.store()),
+                JsonLines.store(host.store(), List.of()),
                 matched.chunks(),
                 0));
     }

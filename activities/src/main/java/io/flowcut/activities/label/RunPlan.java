@@ -3,10 +3,12 @@ package io.flowcut.activities.label;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -35,8 +37,24 @@ public record RunPlan(PipelineConfig config, List<Proposer> proposers) {
         return proposers.stream().map(Proposer::segmenter);
     }
 
-    /** The sections of the settings that a step reads, as it gets them. */
-    public List<Record> settings(Step step) {
+    /** @param settings the sections that it reads, as it gets them */
+    public record Planned(String name, String queue, List<Record> settings) {}
+
+    /** The steps of the plan, and the other stages of the proposers after the step that announces them. */
+    public List<Planned> steps() {
+        List<Planned> all = new ArrayList<>();
+        for (Step step : config.plan().steps()) {
+            all.add(new Planned(step.label(), config.plan().queue(step), settings(step)));
+            proposers.stream()
+                    .flatMap(proposer -> proposer.stages().stream())
+                    .filter(stage -> !stage.isReleased()
+                            && step == (stage.scope() == Stage.Scope.CHUNK ? Step.TOKENS : Step.OBJECTS))
+                    .forEach(stage -> all.add(new Planned(stage.name(), stage.queue(), stage.settings())));
+        }
+        return all;
+    }
+
+    private List<Record> settings(Step step) {
         Stream<? extends Record> sections = switch (step) {
             case PROBE -> Stream.of(config.plan().footage(config.footage()));
             case FLOW -> Stream.of(flow());

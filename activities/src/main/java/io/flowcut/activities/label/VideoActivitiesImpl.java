@@ -15,6 +15,7 @@ import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.DeclaredStage;
@@ -28,6 +29,7 @@ import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -72,10 +74,16 @@ public final class VideoActivitiesImpl implements VideoActivities {
                     .filter(chunk -> !needed.apply(chunks.get(chunk)).allMatch(key -> store.has(key.hex())))
                     .boxed()
                     .toList();
+            Optional<PipelineConfig> better = search.refined() || search.first() > 0
+                    ? Optional.empty()
+                    : work.proposers().stream()
+                            .flatMap(proposer -> proposer.takeOver(work.keys(), host, progress).stream())
+                            .findFirst();
             return new ChunksMissing(
                     missing,
                     work.emptyStats(),
-                    declared(work.stages().stream().filter(stage -> stage.scope() == Stage.Scope.CHUNK)));
+                    declared(work.stages().stream().filter(stage -> stage.scope() == Stage.Scope.CHUNK)),
+                    better);
         });
     }
 
@@ -93,7 +101,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
             stats = work.run(Step.OBJECTS.label(), keys.wholeVideo(), host, progress)
                     .plus(StepStats.timed(stats.step(), stats.seconds()));
         }
-        List<Stage> open = work.stages().stream()
+        List<Stage> open = work.applicable(host, progress).stages().stream()
                 .filter(stage ->
                         stage.scope() == Stage.Scope.VIDEO && !stage.is(Step.OBJECTS) && !isStored(stage, keys))
                 .toList();
@@ -149,11 +157,23 @@ public final class VideoActivitiesImpl implements VideoActivities {
     }
 
     MatchingResult matchMasks(ChunkRequest video, StepProgress progress) {
-        VideoWork work = VideoWork.of(video.video().view(), video.config(), networks);
+        VideoWork work =
+                VideoWork.of(video.video().view(), video.config(), networks).applicable(host, progress);
         work.proposers().stream()
                 .filter(Proposer::mayBeSkipped)
                 .forEach(proposer -> catchUp(proposer, work.keys(), progress));
-        return new ProposerMatching(store, video.video(), work, progress).process();
+        MatchingResult matched = new ProposerMatching(host, video.video(), work, progress).process();
+        VideoInfo described = video.video();
+        for (Proposer proposer : work.proposers()) {
+            described = proposer.describe(described, work.keys(), host, progress);
+        }
+        if (work.proposers().stream().anyMatch(Proposer::explainsChange)) {
+            described = new UnexplainedChange(host, described, progress)
+                    .warning(matched.tracks())
+                    .map(described::withWarning)
+                    .orElse(described);
+        }
+        return described.equals(video.video()) ? matched : matched.with(described);
     }
 
     /** Does what older workers have left out. Beginning the video again would not help, since they may get the same steps each time. */

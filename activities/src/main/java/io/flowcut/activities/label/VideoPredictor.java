@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.config.PredictionConfig;
@@ -47,7 +48,8 @@ public final class VideoPredictor {
                 d.classes(),
                 d.instances(),
                 d.detector(),
-                d.prompts());
+                d.prompts(),
+                FixedConfig.DEFAULT);
         chunks = new ChunkActivitiesImpl(host, networks);
         videos = new VideoActivitiesImpl(prober, host, networks);
     }

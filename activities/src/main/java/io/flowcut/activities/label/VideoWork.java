@@ -50,6 +50,17 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
         }
     }
 
+    /** The same with those proposers alone that have work in this video, whose shots are known. */
+    VideoWork applicable(Host host, StepProgress progress) {
+        return new VideoWork(
+                keys,
+                proposers.stream()
+                        .filter(proposer -> proposer.applies(keys, host, progress))
+                        .toList(),
+                flow,
+                flowModels);
+    }
+
     /** The weakest proposer's come first, since a stronger one may add to its objects. */
     List<Stage> stages() {
         List<Stage> stages = new ArrayList<>();

@@ -7,6 +7,7 @@ import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.crowd.CrowdProposer;
 import io.flowcut.activities.propose.cuts.CutProposer;
 import io.flowcut.activities.propose.detector.DetectorProposer;
+import io.flowcut.activities.propose.fixed.FixedProposer;
 import io.flowcut.activities.propose.model.ModelProposer;
 import io.flowcut.activities.propose.motion.MotionProposer;
 import io.flowcut.activities.propose.prompts.PromptProposer;
@@ -22,6 +23,7 @@ public final class Proposers {
             DetectorProposer::of,
             ModelProposer::of,
             CutProposer::of,
+            FixedProposer::of,
             CrowdProposer::of,
             MotionProposer::of);
 

@@ -28,6 +28,9 @@ public record Shots(RecordStore store, VideoKeys keys) {
         StepKey key = keys.shots();
         int frames = keys.video().frames();
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            if (!keys.config().plan().needsFlow()) {
+                return StepStats.timed(STEP, 0);
+            }
             if (store.has(key.hex())) {
                 return new StepStats(STEP, 0, frames, time.seconds());
             }
@@ -53,6 +56,9 @@ public record Shots(RecordStore store, VideoKeys keys) {
      * @throws io.flowcut.workflows.error.FlowCutException of type LostArtifact when they are gone
      */
     public List<Integer> starts() {
+        if (!keys.config().plan().needsFlow()) {
+            return List.of(0);
+        }
         try (Records records = Records.open(store, keys.shots())) {
             IntBuffer starts = ByteBuffer.wrap(records.next()).asIntBuffer();
             return IntStream.range(0, starts.limit()).mapToObj(starts::get).toList();

@@ -51,6 +51,7 @@ public final class VideoMatching {
     /**
      * Where the distinct frames of a video are stored.
      *
+     * @param coarseFlow empty where no flow was estimated
      * @param kept all that is to be kept with the tracks, so that a run with other settings finds it
      */
     public record Sources(List<Chunk> coarseFlow, List<Chunk> masks, Iterable<StepKey> kept) {}
@@ -140,6 +141,7 @@ public final class VideoMatching {
                     found.counts().tracks(),
                     found.counts().segments(),
                     new StepStats(STEP, frames - reused, reused, time.seconds()),
+                    Optional.empty(),
                     Optional.empty());
         }
     }
@@ -172,7 +174,7 @@ public final class VideoMatching {
                         rules,
                         spill,
                         records(sources.masks()),
-                        () -> new VideoMotion(records(sources.coarseFlow())),
+                        () -> new VideoMotion(sources.coarseFlow().isEmpty() ? null : records(sources.coarseFlow())),
                         writer::write)) {
 
             for (int shot = 0; shot < shots.size(); shot++) {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.video;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.MaskSpill;
@@ -88,6 +89,11 @@ public final class View {
     /** The rectangle of the whole frame that the view shows. */
     public Box region() {
         return layout.region();
+    }
+
+    /** The size of the whole frame. */
+    public FrameSize frameSize() {
+        return new FrameSize(layout.width(), layout.height());
     }
 
     Layout layout() {

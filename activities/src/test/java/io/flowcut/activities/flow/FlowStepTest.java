@@ -6,6 +6,7 @@ import io.flowcut.activities.base.step.StepRecords;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.FakeVideo;
 import io.flowcut.workflows.config.FeaturesConfig;
+import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.FrameRange;
@@ -107,7 +108,8 @@ class FlowStepTest {
                 c.classes(),
                 c.instances(),
                 c.detector(),
-                c.prompts());
+                c.prompts(),
+                FixedConfig.DEFAULT);
     }
 
     /** Motion needs both sides, whatever estimates them; a network's cuts make do with one where flow is slow. */

@@ -26,6 +26,7 @@ import io.flowcut.activities.propose.motion.MotionProposer;
 import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
@@ -83,7 +84,8 @@ final class LongVideoProcess {
                 d.classes(),
                 d.instances(),
                 d.detector(),
-                d.prompts());
+                d.prompts(),
+                FixedConfig.DEFAULT);
         VideoResult video = match(store, config);
 
         FrameNames names = info -> new ComputedList<>(FRAMES, FrameSource::numbered);

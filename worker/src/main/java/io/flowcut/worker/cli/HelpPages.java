@@ -42,7 +42,7 @@ final class HelpPages {
             new Group("Output", "--out --name --preview --register"),
             new Group(
                     "Method (by default, objects are found by their motion and appearance)",
-                    "--model --detector --prompts --preset"),
+                    "--count --model --detector --prompts --preset"),
             new Group("Classes (by default, every track is an \"object\")", "--classes --examples --clusters"),
             new Group("Part of the video", "--start --end --fps --region --ignore"),
             new Group("With --prompts", "--add-missing --first-frame --prompts-size --prompts-step --prompts-format"),

@@ -133,10 +133,10 @@ final class PlanCommand extends BaseCommand {
                         "objects are proposed by %s, with %s masks%n",
                         proposer, run.segmenters().allMatch(Segmenter::getsFineMasks) ? "fine" : "coarse");
         List<Object> steps = new ArrayList<>();
-        for (Plan.Step step : plan.steps()) {
-            terminal().printf("%s, on the queue %s%n", step.label(), plan.queue(step));
+        for (RunPlan.Planned step : run.steps()) {
+            terminal().printf("%s, on the queue %s%n", step.name(), step.queue());
             Map<String, Object> settings = new LinkedHashMap<>();
-            run.settings(step)
+            step.settings()
                     .forEach(part -> schema.sections(part)
                             .forEach((section, values) -> values.forEach((name, value) -> {
                                 Object asked =
@@ -150,7 +150,7 @@ final class PlanCommand extends BaseCommand {
                                                 value,
                                                 value.equals(asked) ? "" : " (adapted from " + asked + ")");
                             })));
-            steps.add(Map.of("step", step.label(), "queue", plan.queue(step), "settings", settings));
+            steps.add(Map.of("step", step.name(), "queue", step.queue(), "settings", settings));
         }
         if (json.wanted) {
             terminal().json(Map.of("proposer", proposer, "steps", steps));

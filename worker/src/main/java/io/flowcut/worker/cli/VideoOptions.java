@@ -66,6 +66,13 @@ public final class VideoOptions {
     private Optional<String> detector = Optional.empty();
 
     @Option(
+            names = "--count",
+            paramLabel = "N",
+            description =
+                    "The camera is fixed, and N individuals stay in view, in each --region if there are several. There will be N tracks from the first frame to the last.")
+    private Optional<String> count = Optional.empty();
+
+    @Option(
             names = "--prompts",
             paramLabel = "PATH",
             description =
@@ -135,6 +142,7 @@ public final class VideoOptions {
         clusters.ifPresent(count -> settings.add("classes.clusters=" + count));
         detector.ifPresent(model -> settings.add("detector.model=" + forAllWorkers(notBlank(model, "--detector"))));
         prompts.ifPresent(path -> settings.add("prompts.path=" + notBlank(path, "--prompts")));
+        count.ifPresent(number -> settings.add("fixed.count=" + number));
         firstFrame.ifPresent(number -> settings.add("prompts.firstFrame=" + number));
         promptsSize.ifPresent(size -> settings.add("prompts.size=" + size));
         promptsFormat.ifPresent(words -> settings.add("prompts.format=" + words));

@@ -161,6 +161,7 @@ public record RunSummary(
      * @param uri where it was read from
      * @param digest SHA-256 of its content
      * @param shots the first frame of each shot
+     * @param fixedCamera the shots that background subtraction has labelled; the others have the method that {@code labelledBy} names
      * @param footage what is labelled of it, and what was detected
      * @param ignored the pixels that the user left out by a region or by areas to ignore; null where there are none
      * @param complete the frames in which a person says that no object is missing
@@ -177,6 +178,7 @@ public record RunSummary(
             int segments,
             List<Step> steps,
             List<Integer> shots,
+            List<FrameRange> fixedCamera,
             Footage footage,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
@@ -187,6 +189,7 @@ public record RunSummary(
             List<String> warnings) {
         public Video {
             shots = List.copyOf(shots);
+            fixedCamera = fixedCamera == null ? List.of() : fixedCamera;
             steps = List.copyOf(steps);
             warnings = List.copyOf(warnings);
         }

@@ -3,11 +3,14 @@ package io.flowcut.worker.review;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.propose.fixed.FixedProposer;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,11 +75,14 @@ final class Suspects {
         }
     }
 
-    /** @param shots the first frame of each */
-    record Scene(int width, int height, LabelledFrames labelled, List<Integer> shots) {
+    /**
+     * @param shots the first frame of each
+     * @param fixedCamera the shots of background subtraction, which marks the crossings that it doubts
+     */
+    record Scene(int width, int height, LabelledFrames labelled, List<Integer> shots, List<FrameRange> fixedCamera) {
         static Scene of(VideoResult video) {
-            return new Scene(
-                    video.info().width(), video.info().height(), video.info().labelled(), video.shots());
+            VideoInfo info = video.info();
+            return new Scene(info.width(), info.height(), info.labelled(), video.shots(), info.fixedCamera());
         }
     }
 
@@ -86,7 +92,7 @@ final class Suspects {
         }
     }
 
-    private record Path(Track track, NavigableMap<Integer, Box> boxes) {
+    private record Path(Track track, NavigableMap<Integer, Box> boxes, BitSet doubted) {
         Box at(int time) {
             return Objects.requireNonNull(boxes.get(time));
         }
@@ -115,11 +121,16 @@ final class Suspects {
         this.video = video;
         labelled = video.labelled();
         for (Track track : tracks) {
-            Path path = new Path(track, new TreeMap<>());
+            Path path = new Path(track, new TreeMap<>(), new BitSet());
             for (TrackMask mask : track.masks()) {
                 if (mask.mask().area() > 0 && labelled.contains(mask.frame())) {
                     int time = labelled.before(mask.frame());
                     path.boxes().put(time, mask.mask().box());
+                    path.doubted()
+                            .set(
+                                    time,
+                                    mask.score() <= FixedProposer.DOUBTFUL
+                                            && FrameRanges.contain(video.fixedCamera(), mask.frame()));
                     byTime.computeIfAbsent(time, none -> new ArrayList<>()).add(path);
                 }
             }
@@ -138,6 +149,7 @@ final class Suspects {
         Suspects all = new Suspects(video, tracks);
         all.paths.forEach(all::jumpsAndGaps);
         all.crossings();
+        all.paths.forEach(all::doubtedCrossings);
         all.ends();
         return all.found.stream()
                 .filter(one -> !FrameRanges.contain(complete, one.frame()))
@@ -186,6 +198,30 @@ final class Suspects {
             }
         });
         found.addAll(best.values());
+    }
+
+    /** Each crossing is offered once for a pair, in its last frame: a swap is from where the two part. */
+    private void doubtedCrossings(Path path) {
+        path.doubted().stream().forEach(time -> {
+            for (Path other : byTime.getOrDefault(time, List.of())) {
+                if (other.track().id() > path.track().id()
+                        && areDoubted(path, other, time)
+                        && !areDoubted(path, other, time + 1)) {
+                    addSwitch(
+                            time,
+                            List.of(path, other),
+                            path.at(time).with(other.at(time)),
+                            "cross, and may be swapped",
+                            1);
+                }
+            }
+        });
+    }
+
+    private static boolean areDoubted(Path one, Path other, int time) {
+        return one.doubted().get(time)
+                && other.doubted().get(time)
+                && one.at(time).grown(0.25).meets(other.at(time));
     }
 
     private Optional<Suspect> crossing(Path one, Path other, int time) {

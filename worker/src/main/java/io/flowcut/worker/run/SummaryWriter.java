@@ -210,7 +210,7 @@ final class SummaryWriter {
         }
         return config.pipeline().features().byNetwork()
                 ? "to the network most tokens are alike (try a higher ncut.tau), or nothing moves"
-                : "objects hardly move, are very small, or are seen too briefly";
+                : "objects hardly move, are very small, or are seen too briefly; try --region around them, --count for a fixed camera, --detector or --prompts";
     }
 
     static Video video(VideoResult result, @Nullable Rle ignored, List<FrameRange> complete) {
@@ -227,6 +227,7 @@ final class SummaryWriter {
                 result.segmentCount(),
                 steps(result.stats()),
                 result.shots(),
+                info.fixedCamera(),
                 info.footage(),
                 ignored,
                 complete,

@@ -110,6 +110,7 @@ class HtmlReportTest {
                         0,
                         List.of(),
                         List.of(0),
+                        List.of(),
                         v.info().footage(),
                         null,
                         List.of(),

@@ -22,7 +22,8 @@ public record PipelineConfig(
         @Added ClassesConfig classes,
         @Added InstancesConfig instances,
         @Added DetectorConfig detector,
-        @Added PromptsConfig prompts)
+        @Added PromptsConfig prompts,
+        @Added FixedConfig fixed)
         implements Strict {
     /** What {@link #labelledBy} says of the labels of a trained model. */
     public static final String MODEL = "model";
@@ -47,7 +48,8 @@ public record PipelineConfig(
             ClassesConfig.DEFAULT,
             InstancesConfig.DEFAULT,
             DetectorConfig.DEFAULT,
-            PromptsConfig.DEFAULT);
+            PromptsConfig.DEFAULT,
+            FixedConfig.DEFAULT);
 
     public PipelineConfig {
         outline = outline == null ? OutlineConfig.DEFAULT : outline;
@@ -56,6 +58,20 @@ public record PipelineConfig(
         instances = instances == null ? InstancesConfig.DEFAULT : instances;
         detector = detector == null ? DetectorConfig.DEFAULT : detector;
         prompts = prompts == null ? PromptsConfig.DEFAULT : prompts;
+        fixed = fixed == null ? FixedConfig.DEFAULT : fixed;
+        if (fixed.forced()
+                && (prediction.named()
+                        || features.byNetwork()
+                        || detector.named()
+                        || outline.byNetwork()
+                        || (fixed.count() > 0 && prompts.given()))) {
+            throw new FlowCutException(
+                    ErrorType.CONFIG,
+                    (fixed.count() > 0
+                                    ? "fixed.count: cannot be combined with prompts, "
+                                    : "fixed.camera=always: cannot be combined with ")
+                            + "a detector, a trained model, SAM or a network for features");
+        }
         if (detector.named() && (prediction.named() || features.byNetwork())) {
             throw new FlowCutException(
                     ErrorType.CONFIG,
@@ -90,20 +106,25 @@ public record PipelineConfig(
                 classes,
                 instances,
                 detector,
-                prompts);
+                prompts,
+                fixed);
     }
 
     /** The same with another way to name tracks. */
     public PipelineConfig with(ClassesConfig other) {
-        return with(other, prompts);
+        return with(other, prompts, fixed);
     }
 
     /** The settings of a video that has these prompts, or none. */
     public PipelineConfig with(Optional<PromptsConfig.Labels> labels) {
-        return with(classes, prompts.of(labels));
+        return with(classes, prompts.of(labels), fixed);
     }
 
-    private PipelineConfig with(ClassesConfig otherClasses, PromptsConfig otherPrompts) {
+    public PipelineConfig with(FixedConfig other) {
+        return with(classes, prompts, other);
+    }
+
+    private PipelineConfig with(ClassesConfig otherClasses, PromptsConfig otherPrompts, FixedConfig otherFixed) {
         return new PipelineConfig(
                 chunk,
                 flow,
@@ -118,7 +139,8 @@ public record PipelineConfig(
                 otherClasses,
                 instances,
                 detector,
-                otherPrompts);
+                otherPrompts,
+                otherFixed);
     }
 
     /** What a run with these settings does. */
@@ -135,6 +157,7 @@ public record PipelineConfig(
                     case PROMPTS -> PROMPTS;
                     case DETECTOR -> DETECTOR + detector.name();
                     case MODEL -> MODEL;
+                    case FIXED -> "background subtraction";
                     case MOTION, CUTS -> features.name();
                 })
                 .collect(Collectors.joining(Provenance.AND));

@@ -43,7 +43,8 @@ public record Plan(PipelineConfig config) {
         CUTS(Step.FEATURES, Step.NCUT),
         MODEL(Step.PREDICT),
         DETECTOR(Step.DETECT),
-        PROMPTS;
+        PROMPTS,
+        FIXED;
 
         private final List<Step> steps;
 
@@ -57,7 +58,9 @@ public record Plan(PipelineConfig config) {
         PromptsConfig prompts = config.prompts();
         Proposer own = config.prediction().named()
                 ? Proposer.MODEL
-                : config.features().byNetwork() ? Proposer.CUTS : Proposer.MOTION;
+                : config.features().byNetwork()
+                        ? Proposer.CUTS
+                        : config.fixed().forced() ? Proposer.FIXED : Proposer.MOTION;
         List<Proposer> all = new ArrayList<>(prompts.given() ? List.of(Proposer.PROMPTS) : List.of());
         if (config.detector().named()) {
             all.add(Proposer.DETECTOR);
@@ -77,7 +80,7 @@ public record Plan(PipelineConfig config) {
 
     /** Whether one of FlowCut's own methods finds objects, which gives masks in every frame. */
     public boolean hasOwnMethod() {
-        return has(Proposer.MOTION) || has(Proposer.CUTS) || has(Proposer.MODEL);
+        return has(Proposer.MOTION) || has(Proposer.CUTS) || has(Proposer.MODEL) || has(Proposer.FIXED);
     }
 
     private Stream<Step> stepsOfProposers() {
@@ -96,6 +99,18 @@ public record Plan(PipelineConfig config) {
     /** Whether the shipped instance network adds to motion. A detector and SAM find neighbours themselves. */
     public boolean usesInstanceNetwork() {
         return usesObjectness() && !config.instances().coarseOnly() && !has(Proposer.DETECTOR) && !samTracks();
+    }
+
+    /** Whether background subtraction takes the shots that it suits from the default method. An ablation is about the latter alone. */
+    public boolean choosesForEachShot() {
+        return config.fixed().automatic()
+                && usesInstanceNetwork()
+                && config.instances().without().equals(InstancesConfig.DEFAULT.without());
+    }
+
+    /** Without flow, a video is one shot and takes no pass over its chunks. */
+    public boolean needsFlow() {
+        return !proposers().equals(List.of(Proposer.FIXED));
     }
 
     /** Whether the list of classes chooses among a detector's. Examples and clusters name its tracks like any others. */
@@ -128,7 +143,8 @@ public record Plan(PipelineConfig config) {
     public List<Step> steps() {
         return Stream.of(Step.values())
                 .filter(step -> switch (step) {
-                    case PROBE, FLOW, TOKENS, OBJECTS, CRF, MATCHING -> true;
+                    case PROBE, OBJECTS, MATCHING -> true;
+                    case FLOW, TOKENS, CRF -> needsFlow();
                     case PROMPTS -> has(Proposer.PROMPTS);
                     case EMBEDDINGS, CLASSES -> namesTracks();
                     default -> stepsOfProposers().anyMatch(step::equals);

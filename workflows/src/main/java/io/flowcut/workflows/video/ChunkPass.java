@@ -9,6 +9,7 @@ import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
 import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -31,6 +32,7 @@ final class ChunkPass {
     private final Set<Integer> missing = new HashSet<>();
     private List<StepStats> stored = List.of();
     private List<DeclaredStage> stages = List.of();
+    private Optional<PipelineConfig> better = Optional.empty();
     private int lookedUpTo;
 
     /**
@@ -68,6 +70,14 @@ final class ChunkPass {
 
     int chunks() {
         return cut.chunks(info.frames());
+    }
+
+    /** The settings of a method that suits the video better. It is asked before {@link #run}, and the same search serves both. */
+    Optional<PipelineConfig> betterSettings() {
+        if (first == 0 && steps.contains(Step.FLOW)) {
+            lookUp(0);
+        }
+        return better;
     }
 
     /**
@@ -109,6 +119,7 @@ final class ChunkPass {
                 .to("Look up which of the chunks " + chunk + " to " + (lookedUpTo - 1) + " are stored")
                 .findMissing(new ChunkSearch(info, config, chunk, lookedUpTo, steps.contains(Step.CRF)));
         missing.addAll(found.chunks());
+        better = found.better();
         Set<String> names = new HashSet<>();
         steps.forEach(step -> names.add(step.label()));
         if (steps.contains(Step.FLOW)) {

@@ -29,15 +29,18 @@ public interface VideoActivities {
      * @param chunks ascending
      * @param steps the steps of a chunk with their models, without frames
      * @param stages what else is to be run on a missing chunk, in order
+     * @param better the settings of a method that suits the whole video better; only in the answer to the first search
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record ChunksMissing(
             List<Integer> chunks,
             List<StepStats> steps,
-            @Added List<DeclaredStage> stages) {
+            @Added List<DeclaredStage> stages,
+            @Added Optional<PipelineConfig> better) {
         public ChunksMissing {
             chunks = List.copyOf(chunks);
             steps = List.copyOf(steps);
+            better = better == null ? Optional.empty() : better;
             stages = stages == null ? List.of() : List.copyOf(stages);
         }
     }
@@ -48,6 +51,7 @@ public interface VideoActivities {
      * @param segments two-frame or longer segments for training
      * @param maskCount masks over all frames
      * @param naming present where a trained model gave the tracks classes
+     * @param described the video, where labelling has found out more about it than the probe
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record MatchingResult(
@@ -58,25 +62,50 @@ public interface VideoActivities {
             int trackCount,
             int segmentCount,
             StepStats stats,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming,
+            @Added Optional<VideoInfo> described) {
         public MatchingResult {
             // In histories of earlier programs it is missing.
             naming = naming == null ? Optional.empty() : naming;
+            described = described == null ? Optional.empty() : described;
         }
 
         /** The result of a video with these tracks. */
         public VideoResult of(VideoInfo video, List<StepStats> steps, List<Integer> shots) {
             return new VideoResult(
-                    video, chunks, tracks, segments, maskCount, trackCount, segmentCount, steps, shots, naming);
+                    described.orElse(video),
+                    chunks,
+                    tracks,
+                    segments,
+                    maskCount,
+                    trackCount,
+                    segmentCount,
+                    steps,
+                    shots,
+                    naming);
+        }
+
+        public MatchingResult with(VideoInfo video) {
+            return new MatchingResult(
+                    chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, naming, Optional.of(video));
         }
 
         public MatchingResult with(StepStats other) {
-            return new MatchingResult(chunks, tracks, segments, maskCount, trackCount, segmentCount, other, naming);
+            return new MatchingResult(
+                    chunks, tracks, segments, maskCount, trackCount, segmentCount, other, naming, described);
         }
 
         public MatchingResult with(Naming named) {
             return new MatchingResult(
-                    chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, Optional.of(named));
+                    chunks,
+                    tracks,
+                    segments,
+                    maskCount,
+                    trackCount,
+                    segmentCount,
+                    stats,
+                    Optional.of(named),
+                    described);
         }
     }
 

@@ -3,8 +3,10 @@ package io.flowcut.workflows.video;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.upgrade.Added;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the probe found out about a video.
@@ -17,6 +19,7 @@ import java.util.Optional;
  * @param distinct the frames and pixels that are worked on; empty where these are all, as they are
  * @param detected what is labelled of it, and what was detected; empty for plain footage
  * @param probeSeconds the time of the probe, in its answer to the workflow; 0 everywhere else
+ * @param fixedCamera the shots whose objects background subtraction has found, once the video is labelled
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoInfo(
@@ -29,9 +32,11 @@ public record VideoInfo(
         List<String> warnings,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Distinct> distinct,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Footage> detected,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) double probeSeconds) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) double probeSeconds,
+        @Added List<FrameRange> fixedCamera) {
     public VideoInfo {
         warnings = List.copyOf(warnings);
+        fixedCamera = fixedCamera == null ? List.of() : List.copyOf(fixedCamera);
         // JSON from before repeats were looked for has none.
         distinct = distinct == null ? Optional.empty() : distinct;
         detected = detected == null ? Optional.empty() : detected;
@@ -46,7 +51,7 @@ public record VideoInfo(
             int height,
             ArtifactRef index,
             List<String> warnings) {
-        this(source, digest, frames, width, height, index, warnings, Optional.empty(), Optional.empty(), 0);
+        this(source, digest, frames, width, height, index, warnings, Optional.empty(), Optional.empty(), 0, List.of());
     }
 
     /**
@@ -63,11 +68,23 @@ public record VideoInfo(
     public VideoInfo at(String uri) {
         VideoSource moved =
                 new VideoSource(source.videoId(), uri, source.frameList(), source.choice(), source.prompts());
-        return new VideoInfo(moved, digest, frames, width, height, index, warnings, distinct, detected, 0);
+        return new VideoInfo(moved, digest, frames, width, height, index, warnings, distinct, detected, 0, fixedCamera);
     }
 
     public VideoInfo probedIn(double seconds) {
-        return new VideoInfo(source, digest, frames, width, height, index, warnings, distinct, detected, seconds);
+        return new VideoInfo(
+                source, digest, frames, width, height, index, warnings, distinct, detected, seconds, fixedCamera);
+    }
+
+    public VideoInfo withWarning(String warning) {
+        List<String> all = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
+        return new VideoInfo(
+                source, digest, frames, width, height, index, all, distinct, detected, probeSeconds, fixedCamera);
+    }
+
+    public VideoInfo withFixedCamera(List<FrameRange> shots) {
+        return new VideoInfo(
+                source, digest, frames, width, height, index, warnings, distinct, detected, probeSeconds, shots);
     }
 
     public Footage footage() {

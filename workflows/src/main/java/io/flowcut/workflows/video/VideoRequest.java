@@ -41,6 +41,11 @@ public record VideoRequest(
                 video, config, dataset, searchAttributes, Optional.of(checkpoint), restarts, reportTo, job);
     }
 
+    /** The same request with other settings, for the next run of the workflow. */
+    VideoRequest with(PipelineConfig other, Optional<VideoCheckpoint> from) {
+        return new VideoRequest(video, other, dataset, searchAttributes, from, restarts, reportTo, job);
+    }
+
     /** The same request from the first step on: what the store still has is found again, and the rest computed. */
     public VideoRequest startingOver() {
         return new VideoRequest(

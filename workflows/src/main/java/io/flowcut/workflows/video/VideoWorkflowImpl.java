@@ -137,10 +137,15 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         status.stage("chunks");
         ChunkRequest all = new ChunkRequest(info, new FrameRange(0, info.frames()), config);
         if (!state.objectsFound()) {
-            state = pass(
-                    request, state, config.plan().onHost(), length -> config.chunk(), stubs, (chunk, stages, done) -> {
-                        new HostRun(stubs, status, done).process(chunk, stages);
-                    });
+            if (config.plan().needsFlow()) {
+                state = pass(
+                        request,
+                        state,
+                        config.plan().onHost(),
+                        length -> config.chunk(),
+                        stubs,
+                        (chunk, stages, done) -> new HostRun(stubs, status, done).process(chunk, stages));
+            }
             status.stage("objects");
             status.awaitRunning();
             ObjectsFound found = stubs.video()
@@ -150,11 +155,16 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             if (found.promptsToFollow()) {
                 new HostRun(stubs, status, followed::add).followPrompts(all);
             }
-            found.stages().forEach(stage -> new HostRun(stubs, status, followed::add).process(stage, all));
+            // An older worker may have passed over them, and matching then catches up.
+            if (!found.stages().isEmpty() && Workflow.getVersion("declared stages", Workflow.DEFAULT_VERSION, 1) == 1) {
+                found.stages().forEach(stage -> new HostRun(stubs, status, followed::add).process(stage, all));
+            }
             state = state.with(found, followed);
         }
-        status.stage("masks");
-        state = refine(request, state, stubs);
+        if (config.plan().needsFlow()) {
+            status.stage("masks");
+            state = refine(request, state, stubs);
+        }
 
         status.stage("matching");
         status.awaitRunning();
@@ -216,6 +226,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         ChunkProgress done = pass.progress();
         progress = done;
         status.show();
+        pass.betterSettings().ifPresent(better -> change(request, better, from));
         int next = pass.run(work);
         VideoCheckpoint state =
                 new VideoCheckpoint(from.info(), next, done.stats(), status.startedMillis(), from.shots());
@@ -226,6 +237,18 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                     .labelVideo(request.resumingFrom(state).reportingTo(listener));
         }
         return state;
+    }
+
+    /** Goes on as a new run with other settings. These are in its request, so a worker that lacks their method leaves the video to a newer one. */
+    private void change(VideoRequest request, PipelineConfig settings, VideoCheckpoint probed) {
+        if (Workflow.getVersion("better settings", Workflow.DEFAULT_VERSION, 1) == 1) {
+            // The stride of slow motion was chosen for optical flow.
+            Optional<VideoCheckpoint> from =
+                    Optional.of(probed).filter(state -> state.info().footage().stride() == 1);
+            status.awaitRunning();
+            Workflow.newContinueAsNewStub(VideoWorkflow.class)
+                    .labelVideo(request.with(settings, from).reportingTo(listener));
+        }
     }
 
     /** Chunks are of distinct frames; but a video that an earlier program began goes on with all its frames. */

@@ -2,6 +2,7 @@ package io.flowcut.workflows.testing;
 
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
@@ -72,6 +73,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     private volatile int lines = Integer.MAX_VALUE;
     private volatile List<DeclaredStage> chunkStages = List.of();
     private volatile List<DeclaredStage> videoStages = List.of();
+    private volatile Optional<PipelineConfig> better = Optional.empty();
     private volatile String host = HOST;
     private volatile String folder = "file:/videos/";
     private volatile String content = "1".repeat(64);
@@ -107,6 +109,12 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     public FakeSteps declaring(DeclaredStage ofChunk, DeclaredStage ofVideo) {
         chunkStages = List.of(ofChunk);
         videoStages = List.of(ofVideo);
+        return this;
+    }
+
+    /** Finds that other settings suit every video better. */
+    public FakeSteps preferring(PipelineConfig settings) {
+        better = Optional.of(settings);
         return this;
     }
 
@@ -198,7 +206,8 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
                 Optional.ofNullable(distinct.get(source.videoId()))
                         .map(left -> new VideoInfo.Distinct("2".repeat(64), left, index)),
                 Optional.empty(),
-                0);
+                0,
+                List.of());
     }
 
     @Override
@@ -209,7 +218,8 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
                 search.config().plan().ofChunk().stream()
                         .map(step -> new StepStats(step.label(), 0, 0, 0))
                         .toList(),
-                chunkStages);
+                chunkStages,
+                better.filter(other -> !search.refined() && search.first() == 0));
     }
 
     private static List<Integer> missing(ChunkSearch search, Set<Integer> there) {
@@ -282,6 +292,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
                 1,
                 count - 1,
                 stats,
+                Optional.empty(),
                 Optional.empty());
     }
 

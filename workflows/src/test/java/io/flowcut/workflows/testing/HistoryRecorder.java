@@ -8,6 +8,7 @@ import static io.flowcut.workflows.testing.LabellingWorkers.withNetwork;
 
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.DetectorConfig;
+import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -121,7 +122,8 @@ class HistoryRecorder {
                 CONFIG.classes(),
                 CONFIG.instances(),
                 new DetectorConfig("detector", 0, 5, 1, false),
-                CONFIG.prompts());
+                CONFIG.prompts(),
+                FixedConfig.DEFAULT);
         VideoSource prompted = FakeSteps.video("v").with(new PromptsConfig.Labels("v.txt", FakeSteps.ref("v"), true));
         steps.frames("v", 40);
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);

@@ -5,6 +5,7 @@ import io.flowcut.workflows.assembly.AssemblyWorkflowImpl;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.FeaturesConfig;
+import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -139,7 +140,8 @@ public final class LabellingWorkers {
                 d.classes(),
                 d.instances(),
                 d.detector(),
-                d.prompts());
+                d.prompts(),
+                FixedConfig.DEFAULT);
     }
 
     /** The same, with a network that describes tokens. */
@@ -159,7 +161,8 @@ public final class LabellingWorkers {
                 c.classes(),
                 c.instances(),
                 c.detector(),
-                c.prompts());
+                c.prompts(),
+                FixedConfig.DEFAULT);
     }
 
     /** The same, with a trained model. */
@@ -179,7 +182,8 @@ public final class LabellingWorkers {
                 c.classes(),
                 c.instances(),
                 c.detector(),
-                c.prompts());
+                c.prompts(),
+                FixedConfig.DEFAULT);
     }
 
     public static DatasetRequest request(int videos, DatasetConfig dataset) {

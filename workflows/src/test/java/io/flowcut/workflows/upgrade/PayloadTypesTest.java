@@ -60,7 +60,11 @@ public class PayloadTypesTest {
             "AssemblyActivities$SegmentSelection.read",
             "AssemblyResult$Dropped.partial",
             "AssemblyResult$Dropped.objects",
-            // Only set for a proposer with a setting of its own, whose request an older worker cannot read.
+            // A video that is labelled by motion all the same, and what run.json says of one.
+            "VideoActivities$ChunksMissing.better",
+            "VideoActivities$MatchingResult.described",
+            "VideoInfo.fixedCamera",
+            // Either an older worker cannot read the proposer's setting, or matching catches up on its stages.
             "VideoActivities$ChunksMissing.stages",
             "VideoActivities$ObjectsFound.stages",
             // Only set for a video with prompts, whose request an older worker cannot read.

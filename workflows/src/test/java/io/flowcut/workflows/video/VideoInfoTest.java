@@ -24,7 +24,8 @@ class VideoInfoTest {
                 List.of(),
                 Optional.of(distinct),
                 Optional.empty(),
-                0);
+                0,
+                List.of());
         VideoInfo moved = video.at("file:/new/a.mp4");
         assertThat(moved.source().uri()).isEqualTo("file:/new/a.mp4");
         assertThat(moved.view().frames()).isEqualTo(16);

@@ -16,6 +16,7 @@ import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.FeaturesConfig;
+import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -138,6 +139,19 @@ class VideoWorkflowTest {
         assertThat(result.stats())
                 .map(StepStats::step)
                 .containsExactly("flow", "look", "objects", "join", "crf", "matching");
+    }
+
+    @Test
+    void aVideoThatBackgroundSubtractionSuitsTakesNoPassOverItsChunks(TestWorkflowEnvironment environment) {
+        VideoRequest request = withoutNetwork(16, 1);
+        steps.frames("v", 320)
+                .preferring(request.config().with(FixedConfig.WHOLE_VIDEO))
+                .declaring(new DeclaredStage("look", TaskQueues.CPU), new DeclaredStage("background", TaskQueues.CPU));
+        LabellingWorkers.start(environment, steps).video(ID).labelVideo(request);
+
+        assertThat(steps.calls())
+                .map(FakeSteps.Call::step)
+                .containsExactly("probe", "look-up", "objects", "background", "matching");
     }
 
     @Test
@@ -280,7 +294,8 @@ class VideoWorkflowTest {
                 d.classes(),
                 d.instances(),
                 d.detector(),
-                d.prompts());
+                d.prompts(),
+                FixedConfig.DEFAULT);
         VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);
 
         workflow.labelVideo(new VideoRequest(
@@ -714,7 +729,8 @@ class VideoWorkflowTest {
                 c.classes(),
                 c.instances(),
                 c.detector(),
-                c.prompts());
+                c.prompts(),
+                FixedConfig.DEFAULT);
         VideoResult result = LabellingWorkers.start(environment, steps)
                 .video(ID)
                 .labelVideo(new VideoRequest(

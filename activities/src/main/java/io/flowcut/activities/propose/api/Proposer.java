@@ -8,6 +8,7 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
@@ -60,13 +61,33 @@ public interface Proposer {
         return false;
     }
 
+    /** The settings with which a video is labelled instead, where this proposer alone suits all of it. It is asked before any flow is estimated. */
+    default Optional<PipelineConfig> takeOver(VideoKeys keys, Host host, StepProgress progress) {
+        return Optional.empty();
+    }
+
+    /** Whether it has work in a video whose shots are known. */
+    default boolean applies(VideoKeys keys, Host host, StepProgress progress) {
+        return true;
+    }
+
+    /** A video that it was applied to, with what the user should know of that. */
+    default VideoInfo describe(VideoInfo video, VideoKeys keys, Host host, StepProgress progress) {
+        return video;
+    }
+
+    /** Whether it labels all that changes in a video, so that the user is told where it has not. */
+    default boolean explainsChange() {
+        return false;
+    }
+
     /** Whether it only adds to another one, and has added nothing to a video. Its objects are then not tracked. */
     default boolean isIdle(VideoKeys keys, ArtifactStore store) {
         return false;
     }
 
     /** The frames of the view in which weaker proposers are known to fail. Their tracks that lie mostly in these are left out. */
-    default BitSet exclusiveFrames(VideoKeys keys, ArtifactStore store) {
+    default BitSet exclusiveFrames(VideoKeys keys, Host host, StepProgress progress) {
         return new BitSet();
     }
 

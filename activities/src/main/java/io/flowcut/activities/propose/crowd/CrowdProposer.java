@@ -64,12 +64,6 @@ public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network,
         return frames(keys, store, found -> !found.objects().isEmpty()).isEmpty();
     }
 
-    /** Optical flow spreads the motion of tiny objects over the floor around them. Their frames are partial, except for the key frames. */
-    @Override
-    public BitSet exclusiveFrames(VideoKeys keys, ArtifactStore store) {
-        return frames(keys, store, FrameObjects::partial);
-    }
-
     private BitSet frames(VideoKeys keys, ArtifactStore store, Predicate<FrameObjects> wanted) {
         BitSet frames = new BitSet();
         KeyFrameCodec codec = new KeyFrameCodec();

@@ -23,7 +23,7 @@ final class FixedShot {
     static final double ALONE = 0.95;
 
     static final double TOUCHING = 0.8;
-    static final double DOUBTFUL = 0.55;
+    static final double DOUBTFUL = FixedProposer.DOUBTFUL;
 
     /** A part without objects takes its levels from the shot, at this share of its contrast. */
     private static final double LEAST_CONTRAST = 0.6;

@@ -55,6 +55,11 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
         return TRACKING;
     }
 
+    @Override
+    public boolean explainsChange() {
+        return true;
+    }
+
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
         return new ObjectFinder(host, fusion, config.instances())
                 .process(keys, chunk -> key(keys, chunk), new Shots(host.store(), keys).starts(), progress);

@@ -13,7 +13,9 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +23,7 @@ import java.util.Objects;
 import java.util.function.IntToDoubleFunction;
 
 /** Turns what the user chose of a video into its frames and pixels, and refuses a choice that the video does not have. */
-final class Selection {
+public final class Selection {
     /** Time stamps are rounded, in some containers to milliseconds. */
     private static final double ROUNDING = 0.001;
 
@@ -104,6 +106,23 @@ final class Selection {
                 region,
                 ignored == null || ignored.area() == 0 ? null : ignored,
                 List.of());
+    }
+
+    /** The regions that the user gave, as disjoint masks of a view; all of it where there are none. An earlier one has what two share. */
+    public static List<Rle> regions(VideoInfo view, ArtifactStore store) {
+        Selection selection = new Selection(view.source(), store);
+        View place = View.ofView(view, store);
+        List<Rle> regions = new ArrayList<>();
+        for (String shape : FootageConfig.shapes(selection.settings.region())) {
+            BinaryMask mask = BinaryMask.empty(
+                    place.frameSize().width(), place.frameSize().height());
+            selection.paint(shape, mask, 1);
+            Rle own = place.inView(Rle.encode(mask)).without(regions);
+            if (own.area() > 0) {
+                regions.add(own);
+            }
+        }
+        return regions.isEmpty() ? List.of(Rle.full(view.width(), view.height())) : regions;
     }
 
     private BinaryMask pixels(FrameSize size) {

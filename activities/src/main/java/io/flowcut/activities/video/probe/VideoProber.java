@@ -82,7 +82,8 @@ public final class VideoProber {
                     Optional.ofNullable(viewDigest)
                             .map(name -> new VideoInfo.Distinct(name, viewFrames, view.orElseThrow())),
                     Optional.of(footage).filter(found -> !found.equals(Footage.plain(frames, width, height))),
-                    0);
+                    0,
+                    List.of());
         }
     }
 

@@ -8,6 +8,7 @@ import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.formats.labels.Shape;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.video.Box;
@@ -99,7 +100,8 @@ final class Prompted implements AutoCloseable {
                 d.classes(),
                 d.instances(),
                 d.detector(),
-                prompts);
+                prompts,
+                FixedConfig.DEFAULT);
         PromptReader reader = new PromptReader(
                 storage,
                 config,

@@ -1,0 +1,34 @@
+package io.flowcut.activities.segment;
+
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.video.Host;
+import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.StepStats;
+import java.util.List;
+
+/** The segmenter of a proposer that stores its final masks itself, for every frame. */
+public record FinalMasks() implements Segmenter {
+    @Override
+    public List<Record> settings() {
+        return List.of();
+    }
+
+    /** None is left to make. */
+    @Override
+    public List<FrameRange> units(VideoKeys keys, FrameRange window) {
+        return List.of();
+    }
+
+    @Override
+    public StepKey key(Proposals proposals, FrameRange chunk) {
+        return proposals.objects().apply(chunk);
+    }
+
+    @Override
+    public StepStats run(Proposals proposals, FrameRange chunk, Host host, StepProgress progress) {
+        return new StepStats(Plan.Step.CRF.label(), 0, chunk.size(), 0);
+    }
+}

@@ -1,0 +1,50 @@
+package io.flowcut.workflows.config;
+
+import io.flowcut.workflows.config.Settings.Section;
+import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.upgrade.Strict;
+
+/** Background subtraction, which finds and separates the objects before a fixed camera. */
+@Section("fixed")
+public record FixedConfig(
+        @Setting(
+                value =
+                        "whether objects are found by background subtraction: in the shots that it suits, in the whole video, or never",
+                oneOf = {FixedConfig.AUTO, FixedConfig.ALWAYS, FixedConfig.NEVER})
+        String camera,
+
+        @Setting(
+                value =
+                        "the number of individuals, in each region if several are given; it implies fixed.camera=always; 0 = unknown",
+                min = 0,
+                max = 1000)
+        int count)
+        implements Strict {
+    static final String AUTO = "auto";
+    static final String ALWAYS = "always";
+    static final String NEVER = "never";
+
+    public static final FixedConfig DEFAULT = new FixedConfig(AUTO, 0);
+
+    /** For a video that background subtraction suits as a whole. */
+    public static final FixedConfig WHOLE_VIDEO = new FixedConfig(ALWAYS, 0);
+
+    public FixedConfig {
+        if (count > 0 && camera.equals(NEVER)) {
+            throw new FlowCutException(
+                    ErrorType.CONFIG,
+                    "fixed.count: individuals are counted by background subtraction, and fixed.camera is never");
+        }
+    }
+
+    /** Whether it takes the place of the default method, without a test. */
+    public boolean forced() {
+        return count > 0 || camera.equals(ALWAYS);
+    }
+
+    boolean automatic() {
+        return count == 0 && camera.equals(AUTO);
+    }
+}
