@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
@@ -10,6 +11,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * Shows a network the whole of an image and overlapping tiles of it, in which small objects are larger (Akyon et al. 2022, Slicing Aided Hyper
@@ -48,11 +51,31 @@ public final class Tiles {
         views.add(whole);
     }
 
-    /** The objects of all views on the grid of the image, each once, and the best first. */
-    public List<FrameObject> detect(Function<RgbImage, List<FrameObject>> detector) {
+    /**
+     * The objects of all views of each image, on the grid of the image, each once, and the best first.
+     *
+     * @param images of one size
+     * @param detector takes images of one size: first all tiles, then the whole images
+     */
+    public static List<List<FrameObject>> detect(
+            List<RgbImage> images, int count, Function<List<RgbImage>, List<List<FrameObject>>> detector) {
+        List<Tiles> all = images.stream().map(image -> new Tiles(image, count)).toList();
+        int each = count > 1 ? count * count : 0;
+        List<Integer> numbers = IntStream.range(0, each * images.size()).boxed().toList();
+        // A tile is cut when its batch is run.
+        List<List<FrameObject>> inTiles =
+                detector.apply(Lists.transform(numbers, i -> all.get(i / each).tile(i % each)));
+        List<List<FrameObject>> inWholes = detector.apply(images);
+        return IntStream.range(0, images.size())
+                .mapToObj(i -> all.get(i).merge(view -> view < each ? inTiles.get(i * each + view) : inWholes.get(i)))
+                .toList();
+    }
+
+    private List<FrameObject> merge(IntFunction<List<FrameObject>> objects) {
         List<Found> all = new ArrayList<>();
-        for (Box view : views) {
-            for (FrameObject object : detector.apply(crop(view))) {
+        for (int i = 0; i < views.size(); i++) {
+            Box view = views.get(i);
+            for (FrameObject object : objects.apply(i)) {
                 Rle placed = object.mask().placed(view.left(), view.top(), image.width(), image.height());
                 if (holds(view, placed.box())) {
                     all.add(new Found(view, placed.box(), object.with(placed)));
@@ -83,7 +106,7 @@ public final class Tiles {
         return around.within(view).equals(around);
     }
 
-    RgbImage crop(Box view) {
-        return view.equals(whole) ? image : image.cut(view);
+    private RgbImage tile(int index) {
+        return image.cut(views.get(index));
     }
 }

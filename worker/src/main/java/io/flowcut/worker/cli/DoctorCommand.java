@@ -3,9 +3,11 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Cuda;
 import io.flowcut.activities.models.runtime.Devices;
 import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.TestKernel;
 import io.flowcut.mlflow.ArtifactUploader;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingException;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "doctor",
@@ -40,6 +43,12 @@ final class DoctorCommand extends BaseCommand {
 
     @Mixin
     private OutputOptions.Json json;
+
+    @Option(
+            names = "--benchmark",
+            description =
+                    "Run the shipped networks, those of the model cache and prediction.model on the GPU and on the CPU, and print agreement, frames a second and memory.")
+    private boolean benchmark;
 
     private final List<Check> checks = new ArrayList<>();
 
@@ -63,9 +72,14 @@ final class DoctorCommand extends BaseCommand {
         });
         Engines.ALL.forEach(
                 name -> check(name, () -> engine(engines, name, loaded.models().device())));
+        NetworkChecks networks = new NetworkChecks(loaded);
+        check("CUDA operators", networks::operators);
         check("Temporal", this::temporal);
         check("storage", () -> storage(loaded.storage()));
         check("MLflow", this::mlflow);
+        if (benchmark) {
+            networks.benchmarks().forEach(this::check);
+        }
         boolean ok = checks.stream().allMatch(Check::ok);
         if (json.wanted) {
             terminal().json(Map.of("ok", ok, "checks", checks));
@@ -96,10 +110,13 @@ final class DoctorCommand extends BaseCommand {
         Devices devices = new Devices("models.device", setting, engines);
         // Asked first, so that the reason stands in this line rather than in a warning beside it.
         Optional<String> obstacle = setting.equals("auto") ? devices.obstacle(name) : Optional.empty();
-        if (obstacle.isPresent()) {
-            return version + ", runs on cpu although there is a GPU: " + obstacle.get();
+        ComputeDevice device = obstacle.isPresent() ? ComputeDevice.CPU : devices.of(name);
+        if (engines.isPresent(name)) {
+            TestKernel.run(engines, name, device);
         }
-        return version + ", runs on " + devices.of(name) + " (models.device=" + setting + ")";
+        return obstacle.map(why -> version + ", runs on cpu although there is a GPU: " + why)
+                .orElse(version + ", runs on " + device + " (models.device=" + setting + ")"
+                        + (engines.isPresent(name) ? ", passes a test kernel" : ""));
     }
 
     private String temporal() {

@@ -1,17 +1,25 @@
 package io.flowcut.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.models.Benchmark.Result;
+import io.flowcut.activities.models.layers.OnnxGraph;
+import io.flowcut.activities.models.runtime.ComputeDevice;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +42,68 @@ class DoctorCommandTest extends CommandTest {
                 out.toString().lines().reduce((first, last) -> last).orElseThrow());
         assertThat(result.path("ok").asBoolean()).isTrue();
         assertThat(result.path("checks").findValuesAsText("name")).contains("GPUs", "storage", "MLflow");
+    }
+
+    /** A network for features with an operator that CUDA lacks. */
+    private String cacheWithANetwork() throws IOException {
+        Path model = Files.createDirectories(folder.resolve("cache/mine"));
+        OnnxGraph graph = new OnnxGraph("mine");
+        long[] patch = {8, 8};
+        graph.output(
+                "tokens",
+                graph.floatInput("image", "b", 3, "h", "w")
+                        .apply("Atan")
+                        .apply("MaxPool", Map.of("kernel_shape", patch, "strides", patch)),
+                "b",
+                3,
+                "rows",
+                "columns");
+        graph.write(model.resolve("model.onnx"));
+        Files.writeString(model.resolve("card.json"), """
+                {"name": "mine", "kind": "features", "file": "model.onnx", "patch": 8, "dimension": 3, "sha256": "%s"}""".formatted(Sha256.of(model.resolve("model.onnx"))));
+        return "models.cache=" + model.getParent();
+    }
+
+    @Test
+    void eachEngineRunsAKernelAndNodesThatStayOnTheCpuAreNamed() throws IOException {
+        assertThat(run("doctor", "--set", cacheWithANetwork(), "--set", "models.device=cpu"))
+                .isZero();
+
+        assertThat(out.toString())
+                .containsPattern("ok +OnnxRuntime .*passes a test kernel")
+                .containsPattern("ok +PyTorch .*passes a test kernel")
+                .containsPattern("ok +CUDA operators .*stay on the CPU: mine: 1 Atan \\(opset 20, float\\)")
+                .doesNotContain("frames/s");
+    }
+
+    @Test
+    @Tag("slow")
+    void theBenchmarkMeasuresEveryNetworkAndGoesOnAfterOneThatFails() throws IOException {
+        String cache = cacheWithANetwork();
+        Path broken = Files.createDirectories(folder.resolve("cache/broken"));
+        Files.copy(folder.resolve("cache/mine/card.json"), broken.resolve("card.json"));
+        Files.writeString(broken.resolve("model.onnx"), "no model");
+
+        assertThat(run("doctor", "--benchmark", "--set", cache, "--set", "models.device=cpu"))
+                .isEqualTo(1);
+
+        assertThat(out.toString()).containsPattern("FAILED +broken .*model.onnx");
+        for (String name : List.of("flowcut-objectness", "flowcut-fusion", "flowcut-instances", "mine")) {
+            assertThat(out.toString()).containsPattern("ok +" + name + " +cpu: [0-9.]+ frames/s, [0-9]+ MiB; no GPU");
+        }
+    }
+
+    @Test
+    void aGpuWhoseOutputsDifferFromThoseOfTheCpuFailsTheBenchmark() {
+        Result cpu = new Result(ComputeDevice.CPU, new float[] {3, 4}, 2, 5 << 20);
+        Function<float[], String> line =
+                output -> NetworkChecks.compare(new Result(new ComputeDevice(0), output, 50, 9 << 20), cpu);
+
+        assertThat(line.apply(new float[] {3, 4.05f}))
+                .isEqualTo("agreement 99.00%; gpu:0: 50.00 frames/s, 9 MiB; cpu: 2.00 frames/s, 5 MiB");
+        for (float[] wrong : new float[][] {{4, 3}, {3, Float.NaN}, {3, 4, 0}}) {
+            assertThatThrownBy(() -> line.apply(wrong)).hasMessageStartingWith("the outputs differ");
+        }
     }
 
     @Test

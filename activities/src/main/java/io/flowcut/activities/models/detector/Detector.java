@@ -1,6 +1,8 @@
 package io.flowcut.activities.models.detector;
 
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.runtime.BatchSize;
+import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.objects.FrameObject;
 import java.util.List;
 
@@ -14,7 +16,22 @@ public interface Detector extends AutoCloseable {
      * Each is on the grid of the image, has at least one pixel, and has the name of its class as its category. Only its box is known
      * unless the network gives masks.
      */
-    List<FrameObject> detect(RgbImage image);
+    default List<FrameObject> detect(RgbImage image) {
+        return detectAll(List.of(image)).get(0);
+    }
+
+    /** The same for each of several images of one size. */
+    List<List<FrameObject>> detectAll(List<RgbImage> images);
+
+    /** How many images {@link #detectAll} best gets. */
+    default BatchSize batch() {
+        return new BatchSize("images", 1);
+    }
+
+    /** The batches of a detector's network: on a GPU up to the frames of a chunk, with as much memory for each as DETR takes. */
+    static BatchSize batch(Network<?> network) {
+        return network.gpuBatch("images", 512 << 20, 16);
+    }
 
     @Override
     void close();

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.detector;
 
+import ai.djl.engine.EngineException;
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
@@ -7,6 +9,8 @@ import io.flowcut.activities.models.architecture.Texture;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.layers.OnnxSignature.Port;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.CudaGraph;
+import io.flowcut.activities.models.runtime.EngineFailures;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -20,12 +24,18 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A detector in an ONNX file of one of the known {@link Layout}s. */
 public final class GraphDetector implements Detector {
     public static final Architecture<GraphDetector> ARCHITECTURE = architecture(Architecture.Hub.NONE);
+
+    private static final Logger log = LoggerFactory.getLogger(GraphDetector.class);
 
     /** The input of transformers that marks padding, of which there is none here. */
     static final String PIXEL_MASK = "pixel_mask";
@@ -37,11 +47,16 @@ public final class GraphDetector implements Detector {
     private final Layout layout;
     private final ImageTensor images;
     private final Graph graph;
+    private volatile boolean takesBatches;
+    private volatile int lastBatch = 1;
 
     private GraphDetector(ModelFolder folder, Placement placement) {
         this.folder = folder;
         card = folder.card().detector().orElseThrow();
-        signature = signature(folder);
+        signature = signature(folder, placement);
+        // Ultralytics traces its suppression for one image, and finds nothing in the others.
+        takesBatches = !signature.says("args").contains("'nms': True")
+                && signature.inputs().stream().allMatch(port -> port.shape().indexOf(0) == 0);
         layout = Layout.of(signature).orElseThrow(() -> refused(folder, DetectorDescription.unknown(signature)));
         if (layout.masks() != card.masks()) {
             throw refused(folder, "its card must say \"masks\": " + layout.masks());
@@ -59,9 +74,10 @@ public final class GraphDetector implements Detector {
                 ModelCard.Kind.DETECTOR, hub, GraphDetector::new, GraphDetector::trial, ModelRuntime.ONE_CALL_A_CORE);
     }
 
-    private static OnnxSignature signature(ModelFolder folder) {
+    private static OnnxSignature signature(ModelFolder folder, Placement placement) {
         try {
-            return OnnxSignature.read(folder.modelFile())
+            return OnnxSignature.model(folder.modelFile())
+                    .map(model -> OnnxSignature.of(placement.device().isGpu() ? CudaGraph.of(model) : model))
                     .orElseThrow(() -> refused(folder, "a detector must be an ONNX file"));
         } catch (IOException e) {
             throw new FlowCutException(
@@ -78,7 +94,7 @@ public final class GraphDetector implements Detector {
         RgbImage image = new Texture(640, 360).part(0, 0, 640, 360, false);
         return trial.model().run("an image", detector -> {
             try {
-                detector.objects(image);
+                detector.objects(List.of(image));
             } catch (Layout.Mismatch e) {
                 return Finding.wrong(String.valueOf(e.getMessage()));
             }
@@ -96,24 +112,74 @@ public final class GraphDetector implements Detector {
     }
 
     @Override
-    public List<FrameObject> detect(RgbImage image) {
+    public List<List<FrameObject>> detectAll(List<RgbImage> frames) {
         try {
-            return objects(image);
+            return objects(frames);
         } catch (Layout.Mismatch e) {
             throw new FlowCutException(ErrorType.BAD_MODEL, folder.path() + ": " + e.getMessage(), e);
         }
     }
 
-    private List<FrameObject> objects(RgbImage image) {
-        Framing framing = layout.frame(image, folder.card().input(), card.side());
-        Tensor pixels = images.of(
-                List.of(framing.input()),
-                framing.size().height(),
-                framing.size().width());
-        List<Port> inputs = signature.inputs();
-        List<Tensor> outputs = graph.run(
-                inputs.stream().map(port -> input(port, pixels)).toList(),
-                inputs.stream().map(Port::type).toList());
+    /** A GPU waits while its images are resized and its outputs are decoded, so all cores do that. */
+    private List<List<FrameObject>> objects(List<RgbImage> frames) {
+        List<List<Tensor>> outputs = outputs(frames);
+        return IntStream.range(0, frames.size())
+                .parallel()
+                .mapToObj(i -> objects(outputs.get(i), frame(frames.get(i))))
+                .toList();
+    }
+
+    private Framing frame(RgbImage image) {
+        return layout.frame(image, folder.card().input(), card.side());
+    }
+
+    /** What the graph gives for each of images of one size, as for a batch of one. */
+    public List<List<Tensor>> outputs(List<RgbImage> frames) {
+        List<RgbImage> inputs =
+                frames.parallelStream().map(image -> frame(image).input()).toList();
+        if (takesBatches && inputs.size() > 1) {
+            try {
+                return runTogether(inputs);
+            } catch (EngineException | Layout.Mismatch e) {
+                if (EngineFailures.passing(e).isPresent()) {
+                    throw e;
+                }
+                // A traced graph often declares any batch, and holds a 1 somewhere.
+                takesBatches = false;
+                log.warn(
+                        "{} fails on a batch, and gets one image at a time: {}",
+                        folder.card().name(),
+                        EngineFailures.reason(e));
+            }
+        }
+        return inputs.stream().map(input -> run(List.of(input))).toList();
+    }
+
+    private List<List<Tensor>> runTogether(List<RgbImage> inputs) {
+        // The CUDA provider plans every convolution anew when a shape changes, so a slightly smaller batch is filled
+        // up.
+        int size = inputs.size() < lastBatch && 3 * inputs.size() >= 2 * lastBatch ? lastBatch : inputs.size();
+        lastBatch = size;
+        List<Tensor> outputs = run(IntStream.range(0, size)
+                .mapToObj(i -> inputs.get(i % inputs.size()))
+                .toList());
+        if (outputs.stream().anyMatch(output -> output.shape().length == 0 || output.length(0) != size)) {
+            throw new Layout.Mismatch("gives " + outputs + " for " + size + " images");
+        }
+        return IntStream.range(0, inputs.size())
+                .mapToObj(i -> outputs.stream().map(output -> output.item(i)).toList())
+                .toList();
+    }
+
+    private List<Tensor> run(List<RgbImage> inputs) {
+        Tensor pixels = images.of(inputs, inputs.get(0).height(), inputs.get(0).width());
+        List<Port> ports = signature.inputs();
+        return graph.run(
+                ports.stream().map(port -> input(port, pixels)).toList(),
+                ports.stream().map(Port::type).toList());
+    }
+
+    private List<FrameObject> objects(List<Tensor> outputs, Framing framing) {
         outputs.forEach(GraphDetector::requireNumbers);
         List<FrameObject> objects = new ArrayList<>();
         for (Detection detection : layout.decode(outputs, framing, classes.size())) {
@@ -126,16 +192,20 @@ public final class GraphDetector implements Detector {
     }
 
     private static Tensor input(Port port, Tensor pixels) {
+        int batch = pixels.length(0);
         return switch (port.name()) {
             case DeployedLayout.SIZES ->
-                new Tensor(new long[] {1, 2}, new float[] {pixels.length(3), pixels.length(2)});
+                new Tensor(
+                        new long[] {batch, 2},
+                        Floats.concat(Collections.nCopies(batch, new float[] {pixels.length(3), pixels.length(2)})
+                                .toArray(float[][]::new)));
             case PIXEL_MASK -> {
                 // Optimum's exports fix its size, whatever that of the image is.
                 int rows = port.shape().get(1) > 0 ? port.shape().get(1) : pixels.length(2);
                 int columns = port.shape().get(2) > 0 ? port.shape().get(2) : pixels.length(3);
-                float[] ones = new float[rows * columns];
+                float[] ones = new float[batch * rows * columns];
                 Arrays.fill(ones, 1);
-                yield new Tensor(new long[] {1, rows, columns}, ones);
+                yield new Tensor(new long[] {batch, rows, columns}, ones);
             }
             default -> pixels;
         };

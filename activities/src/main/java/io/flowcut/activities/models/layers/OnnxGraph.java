@@ -31,13 +31,15 @@ import java.util.stream.Stream;
 
 /** An ONNX file in the making. Layers add their operators to it, so that a network that was trained in Java leaves without Python. */
 public final class OnnxGraph {
+    public static final String PRODUCER = "FlowCut";
+
     /** That of the shipped networks, which become part of such files. ONNX Runtime has it since 1.17. */
     private static final int OPSET = 20;
 
     private static final int IR_VERSION = 9;
 
     private final ModelProto.Builder model =
-            ModelProto.newBuilder().setIrVersion(IR_VERSION).setProducerName("FlowCut");
+            ModelProto.newBuilder().setIrVersion(IR_VERSION).setProducerName(PRODUCER);
     private final GraphProto.Builder graph = GraphProto.newBuilder();
     private int names;
 
@@ -166,10 +168,14 @@ public final class OnnxGraph {
      */
     public void write(Path file) {
         try (OutputStream out = Files.newOutputStream(file)) {
-            model.setGraph(graph).build().writeTo(out);
+            model().writeTo(out);
         } catch (IOException e) {
             throw FlowCutException.storage(file.toString(), "cannot be written", e);
         }
+    }
+
+    public ModelProto model() {
+        return model.setGraph(graph).build();
     }
 
     private static AttributeProto attribute(String name, Object value) {

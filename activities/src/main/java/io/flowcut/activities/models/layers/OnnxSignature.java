@@ -50,19 +50,24 @@ public record OnnxSignature(
 
     /** Empty where the file is no ONNX; the engine says better what is wrong with it. */
     public static Optional<OnnxSignature> read(Path file) throws IOException {
+        return model(file).map(OnnxSignature::of);
+    }
+
+    /** The whole content of a file, likewise. */
+    public static Optional<ModelProto> model(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             // The weights stay in the mapped file, and take no heap.
             ByteBuffer bytes =
                     channel.map(FileChannel.MapMode.READ_ONLY, 0, Math.min(channel.size(), Integer.MAX_VALUE));
             CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
             in.enableAliasing(true);
-            return Optional.of(of(ModelProto.parseFrom(in)));
+            return Optional.of(ModelProto.parseFrom(in));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }
     }
 
-    private static OnnxSignature of(ModelProto model) {
+    public static OnnxSignature of(ModelProto model) {
         GraphProto graph = model.getGraph();
         // Old exporters list the weights among the inputs.
         Set<String> weights =

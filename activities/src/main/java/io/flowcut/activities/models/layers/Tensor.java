@@ -22,6 +22,17 @@ public record Tensor(long[] shape, float[] values) {
         return Math.toIntExact(shape[axis]);
     }
 
+    /** One item of a batch, as a batch of one. */
+    public Tensor item(int index) {
+        if (shape[0] == 1) {
+            return this;
+        }
+        long[] one = shape.clone();
+        one[0] = 1;
+        int size = values.length / length(0);
+        return new Tensor(one, Arrays.copyOfRange(values, index * size, (index + 1) * size));
+    }
+
     /** The shape alone. */
     @Override
     public String toString() {

@@ -32,7 +32,7 @@ public final class ObjectnessNetwork {
 
     private final Network<Graph> network;
 
-    /** The outputs of the graph in their order, each (1, patches, numbers). */
+    /** The outputs of the graph in their order, each (frames, patches, numbers). */
     private record Outputs(
             int rows, int columns, float[] tokens, float[] objectness, float[] offsets, float[] descriptors) {}
 
@@ -85,24 +85,30 @@ public final class ObjectnessNetwork {
         return Math.max(1, Math.round((float) side * LONGEST / Math.max(frame.width(), frame.height())));
     }
 
-    /** The backbone's tokens (1, patches, numbers) of an image that is divided into so many patches. */
-    public Tensor tokens(RgbImage image, int rows, int columns) {
+    /** The backbone's tokens (images, patches, numbers) of images that are divided into so many patches. */
+    public Tensor tokens(List<RgbImage> images, int rows, int columns) {
         return new Tensor(
-                new long[] {1, (long) rows * columns, CARD.dimension()},
-                run(image, rows, columns).tokens());
+                new long[] {images.size(), (long) rows * columns, CARD.dimension()},
+                run(images, rows, columns).tokens());
+    }
+
+    public Network<Graph> network() {
+        return network;
     }
 
     private Outputs run(RgbImage frame) {
-        return run(frame, patches(frame.height(), frame), patches(frame.width(), frame));
+        return run(List.of(frame), patches(frame.height(), frame), patches(frame.width(), frame));
     }
 
-    private Outputs run(RgbImage frame, int rows, int columns) {
+    private Outputs run(List<RgbImage> frames, int rows, int columns) {
         NativeLibraries.load();
         int width = CARD.patch() * columns;
         int height = CARD.patch() * rows;
         // By area also where the frame is enlarged, as in training; ImageTensor would interpolate.
-        RgbImage scaled = new RgbImage(width, height, PlaneFilter.pixels(frame, width, height));
-        Tensor image = new ImageTensor(CARD.input()).of(List.of(scaled), height, width);
+        List<RgbImage> scaled = frames.stream()
+                .map(frame -> new RgbImage(width, height, PlaneFilter.pixels(frame, width, height)))
+                .toList();
+        Tensor image = new ImageTensor(CARD.input()).of(scaled, height, width);
         List<Tensor> outputs = network.run(image.toString(), graph -> graph.run(List.of(image)));
         return new Outputs(
                 rows,

@@ -62,8 +62,11 @@ public final class BatchSize {
                     throw new IllegalStateException(some.size() + " results for " + slice.size() + " " + what);
                 }
                 results.addAll(some);
-            } catch (FlowCutException e) {
-                if (e.type() != ErrorType.OUT_OF_MEMORY || slice.size() == 1) {
+            } catch (RuntimeException e) {
+                boolean full = e instanceof FlowCutException known
+                        ? known.type() == ErrorType.OUT_OF_MEMORY
+                        : EngineFailures.isOutOfMemory(e);
+                if (!full || slice.size() == 1) {
                     throw e;
                 }
                 int half = slice.size() / 2;

@@ -19,8 +19,14 @@ public record ComputeDevice(int gpu) {
         return gpu >= 0;
     }
 
-    /** Memory of this GPU that nothing uses, in bytes. */
+    /** Memory of this GPU that any process holds, in bytes. */
+    public long usedMemory() {
+        return CudaUtils.getGpuMemory(djl()).getCommitted();
+    }
+
+    /** Memory of this GPU that nothing needs, in bytes. */
     public long freeMemory() {
+        Engines.releaseGpuCache();
         MemoryUsage usage = CudaUtils.getGpuMemory(djl());
         return usage.getMax() - usage.getCommitted();
     }

@@ -5,9 +5,7 @@ import ai.onnx.proto.OnnxMl.GraphProto;
 import ai.onnx.proto.OnnxMl.ModelProto;
 import ai.onnx.proto.OnnxMl.NodeProto;
 import ai.onnx.proto.OnnxMl.TensorProto;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Rewrites the 8-bit matrix products of an ONNX graph as products of floats. ONNX Runtime's CUDA provider has neither
@@ -32,20 +30,16 @@ final class Dequantiser {
         }
     }
 
-    /** The same model in floats; empty when it has no 8-bit products, or uses its integers in another way as well. */
-    static Optional<byte[]> apply(byte[] file) throws InvalidProtocolBufferException {
-        ModelProto model = ModelProto.parseFrom(file);
+    /** The same model in floats; itself when it has no 8-bit products, or uses its integers in another way as well. */
+    static ModelProto apply(ModelProto model) {
         List<NodeProto> nodes = model.getGraph().getNodeList();
-        // Weights in other files are found only beside the graph's own file.
         boolean applies = nodes.stream().anyMatch(node -> node.getOpType().equals(PRODUCT))
-                && nodes.stream().allMatch(node -> mayGiveFloats(node, nodes))
-                && model.getGraph().getInitializerList().stream().allMatch(one -> one.getExternalDataCount() == 0);
+                && nodes.stream().allMatch(node -> mayGiveFloats(node, nodes));
         return applies
-                ? Optional.of(model.toBuilder()
+                ? model.toBuilder()
                         .setGraph(new Dequantiser(model.getGraph()).graph)
                         .build()
-                        .toByteArray())
-                : Optional.empty();
+                : model;
     }
 
     private static boolean mayGiveFloats(NodeProto node, List<NodeProto> nodes) {

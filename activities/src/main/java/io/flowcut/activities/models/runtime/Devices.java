@@ -33,7 +33,11 @@ public final class Devices {
      * @throws FlowCutException of type Config when it asks for a GPU that no engine can use
      */
     public Devices(String key, String setting, Engines engines) {
-        this(key, setting, Cuda::ofThisMachine, engines::cudaObstacle);
+        this(
+                key,
+                setting,
+                Cuda::ofThisMachine,
+                engine -> engines.cudaObstacle(engine, new ComputeDevice(index(setting))));
     }
 
     /** @param engineObstacles by the name of an engine, why it cannot use CUDA */
@@ -41,7 +45,9 @@ public final class Devices {
         this.key = key;
         this.setting = setting;
         this.cuda = cuda;
-        this.engineObstacles = engineObstacles;
+        // An answer takes a kernel on the GPU.
+        Map<String, Optional<String>> known = new ConcurrentHashMap<>();
+        this.engineObstacles = engine -> known.computeIfAbsent(engine, engineObstacles);
         if (!setting.matches(ComputeDevice.PATTERN)) {
             throw new FlowCutException(
                     ErrorType.CONFIG, key + ": " + setting + " is not allowed; allowed: auto, cpu, gpu or gpu:N");
@@ -56,7 +62,7 @@ public final class Devices {
         if (found.obstacle().isPresent()) {
             throw unavailable(found.obstacle().get());
         }
-        if (index() >= found.gpus()) {
+        if (index(setting) >= found.gpus()) {
             throw unavailable("this machine shows " + found.describe() + "; allowed here: auto, cpu");
         }
         List<String> obstacles = Engines.ALL.stream()
@@ -90,7 +96,7 @@ public final class Devices {
         }
         Optional<String> obstacle = obstacle(engine);
         if (obstacle.isEmpty()) {
-            return cuda.get().gpus() == 0 ? ComputeDevice.CPU : new ComputeDevice(index());
+            return cuda.get().gpus() == 0 ? ComputeDevice.CPU : new ComputeDevice(index(setting));
         }
         if (!setting.equals("auto")) {
             throw unavailable(obstacle.get());
@@ -101,7 +107,7 @@ public final class Devices {
         return ComputeDevice.CPU;
     }
 
-    private int index() {
+    private static int index(String setting) {
         return setting.startsWith("gpu:") ? Integer.parseInt(setting.substring("gpu:".length())) : 0;
     }
 

@@ -43,7 +43,7 @@ public final class EngineFailures {
     }
 
     /** What an engine's failure is when it is no fault of the model, so that a later attempt may succeed. */
-    static Optional<ErrorType> passing(Throwable thrown) {
+    public static Optional<ErrorType> passing(Throwable thrown) {
         return isOutOfMemory(thrown)
                 ? Optional.of(ErrorType.OUT_OF_MEMORY)
                 : says(thrown, DEVICE_FAILURES) && !says(thrown, List.of("no kernel image"))
@@ -67,7 +67,7 @@ public final class EngineFailures {
     }
 
     /** The engine's reason in one line. PyTorch says where in the network it failed first, and why last. */
-    private static String reason(Throwable thrown) {
+    public static String reason(Throwable thrown) {
         Throwable last = ExceptionUtils.getRootCause(thrown);
         List<String> lines = String.valueOf(last.getMessage()).lines().toList();
         return lines.stream()

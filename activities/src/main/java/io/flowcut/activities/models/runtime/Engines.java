@@ -4,6 +4,7 @@ import ai.djl.engine.Engine;
 import ai.djl.engine.EngineException;
 import ai.djl.engine.StandardCapabilities;
 import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
+import ai.djl.pytorch.jni.JniUtils;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtProvider;
 import io.flowcut.activities.base.natives.NativeLibraries;
@@ -15,6 +16,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * DJL's engines, set up so that DJL neither downloads anything nor reports to its authors. An engine is loaded when it is
@@ -32,6 +35,11 @@ public final class Engines {
     public static final List<String> ALL = List.of(ONNX_RUNTIME, PYTORCH);
 
     private static final String GRAPH_OPTIMIZER = "ai.djl.pytorch.graph_optimizer";
+
+    private static final Logger log = LoggerFactory.getLogger(Engines.class);
+
+    /** Of the process, as PyTorch's cache is. */
+    private static volatile boolean pyTorchUsedGpu;
 
     private final int threads;
 
@@ -113,8 +121,49 @@ public final class Engines {
         return !name.equals(PYTORCH) || PyTorchLibraries.isPresent();
     }
 
-    /** Why an engine cannot use the GPUs that {@link Cuda} shows, and what to install; empty when it can. */
-    public Optional<String> cudaObstacle(String name) {
+    /** Why an engine cannot use a GPU that {@link Cuda} shows, and what to install; empty when it can. */
+    Optional<String> cudaObstacle(String name, ComputeDevice gpu) {
+        return missingCuda(name).or(() -> failingKernel(name, gpu));
+    }
+
+    private Optional<String> failingKernel(String name, ComputeDevice gpu) {
+        try {
+            if (name.equals(PYTORCH)) {
+                pyTorchUsedGpu = true;
+            }
+            TestKernel.run(this, name, gpu);
+            return Optional.empty();
+        } catch (FlowCutException e) {
+            return kernelObstacle(name, e);
+        }
+    }
+
+    static Optional<String> kernelObstacle(String name, FlowCutException failure) {
+        // A GPU that is full just now is no reason to take the CPU for good.
+        if (failure.type() == ErrorType.OUT_OF_MEMORY) {
+            return Optional.empty();
+        }
+        String reason = String.valueOf(failure.getMessage());
+        return Optional.of(
+                name.equals(PYTORCH) && reason.contains("no kernel image")
+                        ? "this PyTorch has no kernels for this GPU; install torch 2.7.1 from the index cu126 for a V100 or"
+                                + " an older GPU, and from cu128 for a newer one"
+                        : reason);
+    }
+
+    /** Gives back the GPU memory that PyTorch keeps for later arrays, since ONNX Runtime cannot use it. */
+    public static void releaseGpuCache() {
+        if (pyTorchUsedGpu) {
+            try {
+                JniUtils.emptyCudaCache();
+            } catch (EngineException e) {
+                // The next call on this GPU fails too, and says why.
+                log.warn("PyTorch cannot release its GPU memory: {}", e.getMessage());
+            }
+        }
+    }
+
+    private Optional<String> missingCuda(String name) {
         if (name.equals(PYTORCH)) {
             return PyTorchLibraries.isGiven() && load(name).hasCapability(StandardCapabilities.CUDA)
                     ? Optional.empty()

@@ -12,10 +12,12 @@ import ai.djl.ndarray.types.Shape;
 import ai.djl.translate.NoBatchifyTranslator;
 import ai.djl.translate.TranslateException;
 import ai.djl.translate.TranslatorContext;
+import ai.onnx.proto.OnnxMl.ModelProto;
 import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtSession;
 import ai.onnxruntime.platform.Fp16Conversions;
 import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
@@ -85,16 +87,26 @@ public final class Graph implements TensorNetwork {
         };
         return load(placement, with(noArena, (model, options) -> {
             byte[] graph = shipped.read();
-            loadBytes(placement.device().isGpu() ? Dequantiser.apply(graph).orElse(graph) : graph, model, options);
+            loadBytes(
+                    placement.device().isGpu()
+                            ? CudaGraph.of(ModelProto.parseFrom(graph)).toByteArray()
+                            : graph,
+                    model,
+                    options);
         }));
+    }
+
+    static Graph load(byte[] onnx, Placement placement) {
+        return load(placement, (model, options) -> loadBytes(onnx, model, options));
     }
 
     private static Source source(Path file, Placement placement) {
         boolean cuda = placement.device().isGpu() && placement.engineName().equals(Engines.ONNX_RUNTIME);
         return (model, options) -> {
-            Optional<byte[]> floats = cuda ? Dequantiser.apply(Files.readAllBytes(file)) : Optional.empty();
-            if (floats.isPresent()) {
-                loadBytes(floats.get(), model, options);
+            Optional<ModelProto> stored = cuda ? OnnxSignature.model(file) : Optional.empty();
+            Optional<ModelProto> rewritten = stored.map(CudaGraph::of);
+            if (!rewritten.equals(stored)) {
+                loadBytes(rewritten.orElseThrow().toByteArray(), model, options);
             } else {
                 model.load(file.toAbsolutePath().getParent(), file.getFileName().toString(), options);
             }

@@ -25,6 +25,7 @@ public final class Lease<M> implements AutoCloseable {
     public void close() {
         if (!closed.getAndSet(true)) {
             release.run();
+            Engines.releaseGpuCache();
         }
     }
 }

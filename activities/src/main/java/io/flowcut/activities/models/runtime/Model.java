@@ -57,11 +57,14 @@ public final class Model<N extends AutoCloseable> implements AutoCloseable {
      * @param most items at most, on a GPU with memory for more
      */
     public int fitting(long bytesPerItem, int onCpu, int most) {
-        ComputeDevice device = network.device();
-        if (device.isGpu()) {
-            return BatchSize.fitting(device.freeMemory() * 4 / 5, bytesPerItem, most);
+        if (network.device().isGpu()) {
+            return network.gpuBatch("items", bytesPerItem, most).size();
         }
         return folder.engine() == ModelFolder.Engine.WEIGHTS ? Math.max(onCpu, threads) : onCpu;
+    }
+
+    public Network<N> network() {
+        return network;
     }
 
     /** Whether the engine computes attention without holding all of it. */

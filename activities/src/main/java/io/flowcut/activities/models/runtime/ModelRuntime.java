@@ -139,7 +139,8 @@ public final class ModelRuntime implements AutoCloseable {
                 name,
                 () -> placement(Engines.ONNX_RUNTIME, 1),
                 loader,
-                device -> device.isGpu() ? threads(1) : Runnable::run));
+                device -> device.isGpu() ? threads(1) : Runnable::run,
+                Engines::releaseGpuCache));
     }
 
     private <N extends AutoCloseable> Network<N> create(
@@ -150,7 +151,8 @@ public final class ModelRuntime implements AutoCloseable {
                 name,
                 () -> placement(engine, sideBySide ? 1 : engines.threads()),
                 loader,
-                device -> threads(device.isGpu() ? 1 : calls));
+                device -> threads(device.isGpu() ? 1 : calls),
+                Engines::releaseGpuCache);
     }
 
     private Placement placement(String engine, int threads) {
@@ -186,6 +188,11 @@ public final class ModelRuntime implements AutoCloseable {
      */
     public String describe(String engine) {
         return devices.of(engine) + ", " + engine + " " + engines.version(engine);
+    }
+
+    /** The device of an engine; see {@link Devices#of}. */
+    public ComputeDevice device(String engine) {
+        return devices.of(engine);
     }
 
     /** Unloads all networks. */

@@ -27,6 +27,7 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
     private final Supplier<Placement> placement;
     private final Function<Placement, N> loader;
     private final Function<ComputeDevice, Executor> executors;
+    private final Runnable releaseCache;
     /** Calls share it, closing takes it alone: to free native memory under a running call would crash the process. */
     private final ReadWriteLock use = new ReentrantReadWriteLock();
 
@@ -36,21 +37,31 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
     /**
      * @param name names it in messages
      * @param executors where its calls run, on a device
+     * @param releaseCache frees what engines keep of the GPU's memory; run before loading, after unloading, and when memory runs out
      */
     Network(
             String name,
             Supplier<Placement> placement,
             Function<Placement, N> loader,
-            Function<ComputeDevice, Executor> executors) {
+            Function<ComputeDevice, Executor> executors,
+            Runnable releaseCache) {
         this.name = name;
         this.placement = placement;
         this.loader = loader;
         this.executors = executors;
+        this.releaseCache = releaseCache;
     }
 
     /** The device that it runs on. */
     public ComputeDevice device() {
         return placement.get().device();
+    }
+
+    /** Batches that fit into a GPU's memory. A CPU gains nothing by them, and takes one item at a time. */
+    public BatchSize gpuBatch(String what, long bytesPerItem, int most) {
+        ComputeDevice device = device();
+        return new BatchSize(
+                what, device.isGpu() ? BatchSize.fitting(device.freeMemory() * 4 / 5, bytesPerItem, most) : 1);
     }
 
     /**
@@ -92,6 +103,9 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
         } catch (FlowCutException | StepStoppedException e) {
             throw e;
         } catch (RuntimeException e) {
+            if (EngineFailures.isOutOfMemory(e)) {
+                releaseCache.run();
+            }
             throw EngineFailures.ofRunning(name, inputs, e);
         } finally {
             use.readLock().unlock();
@@ -104,6 +118,7 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
         }
         if (loaded == null) {
             Placement where = placement.get();
+            releaseCache.run();
             long start = System.nanoTime();
             try {
                 loaded = loader.apply(where);
@@ -134,6 +149,7 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
             throw new IllegalStateException(name + " cannot be unloaded", e);
         } finally {
             use.writeLock().unlock();
+            releaseCache.run();
         }
     }
 }

@@ -2,17 +2,20 @@ package io.flowcut.activities.models.sam2;
 
 import ai.djl.ndarray.NDManager;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -92,12 +95,34 @@ public final class Sam implements AutoCloseable {
 
     /** What a prompt may mean in an image. */
     public List<Proposal> propose(ImageEmbedding seen, Prompt prompt) {
-        return compute(pass -> network.draw(pass, network.unknown(pass, seen.in(pass)), prompt, false));
+        return compute(pass -> network.draw(pass, network.unknown(pass, seen.in(pass)), List.of(prompt), false));
     }
 
-    /** The object of a prompt that leaves nothing open, as a box does. */
+    /**
+     * The objects of prompts that leave nothing open, as boxes do. The embedding goes to the device once for all of them.
+     *
+     * @param prompts of the same number of points
+     * @param keep takes from the object of an item what is needed of it, so that the logits of a crowd need not be in memory together
+     */
+    public <I, T> List<T> segment(
+            ImageEmbedding seen,
+            List<I> items,
+            Function<I, Prompt> prompts,
+            BatchSize batch,
+            BiFunction<I, Proposal, T> keep) {
+        return compute(whole -> {
+            ImageEmbedding.Features picture = network.unknown(whole, seen.in(whole));
+            return batch.run(items, slice -> {
+                List<Prompt> asked = slice.stream().map(prompts).toList();
+                List<Proposal> objects = compute(pass -> network.draw(pass, picture, asked, true));
+                return Streams.zip(slice.stream(), objects.stream(), keep).toList();
+            });
+        });
+    }
+
+    /** The object of one such prompt. */
     public Proposal segment(ImageEmbedding seen, Prompt prompt) {
-        return compute(pass -> network.draw(pass, network.unknown(pass, seen.in(pass)), prompt, true))
+        return segment(seen, List.of(prompt), one -> one, new BatchSize("prompts", 1), (one, object) -> object)
                 .get(0);
     }
 
@@ -114,8 +139,8 @@ public final class Sam implements AutoCloseable {
      * @param recent of up to six images that it was followed through, the nearest first
      */
     public List<Proposal> follow(ImageEmbedding seen, Memory shown, List<Memory> recent) {
-        return compute(
-                pass -> network.draw(pass, network.knowing(pass, seen.in(pass), shown, recent), NO_PROMPT, false));
+        return compute(pass ->
+                network.draw(pass, network.knowing(pass, seen.in(pass), shown, recent), List.of(NO_PROMPT), false));
     }
 
     private <T> T compute(Function<Pass, T> work) {

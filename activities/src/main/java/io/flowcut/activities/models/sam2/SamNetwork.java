@@ -7,10 +7,12 @@ import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import ai.djl.nn.Parameter;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.sam2.ImageEmbedding.Features;
 import io.flowcut.activities.models.sam2.MaskDecoder.Drawn;
 import java.util.List;
@@ -109,25 +111,31 @@ final class SamNetwork extends Layer {
         return memories.process(pass, picture.coarse(), Activation.sigmoid(mask).reshape(1, side, side, 1));
     }
 
-    List<Proposal> draw(Pass pass, Features picture, Prompt asked, boolean single) {
+    /** The proposals of each prompt in turn. The prompts have the same number of points. */
+    List<Proposal> draw(Pass pass, Features picture, List<Prompt> asked, boolean single) {
         int side = picture.side();
         Drawn drawn = decoder.process(
                 pass,
                 picture,
                 places.grid(pass, side),
-                prompts.tokens(pass, asked, TOKEN * side),
+                NDArrays.concat(new NDList(asked.stream()
+                        .map(one -> prompts.tokens(pass, one, TOKEN * side))
+                        .toList())),
                 prompts.noMask(pass),
                 single);
-        NDArray masks = Quarters.undo(drawn.masks(), side);
-        NDArray objects = pointers.apply(pass, drawn.tokens());
+        // Each copy from a GPU waits for it, so there is one for all masks.
+        Tensor masks = EngineArrays.tensor(Quarters.undo(drawn.masks(), side).reshape(-1, 16L * side * side));
+        Tensor objects =
+                EngineArrays.tensor(pointers.apply(pass, drawn.tokens()).reshape(masks.length(0), -1));
         float[] scores = drawn.scores().toFloatArray();
-        float presence = drawn.objectScores().toFloatArray()[0];
+        float[] presence = drawn.objectScores().toFloatArray();
+        int each = scores.length / asked.size();
         return IntStream.range(0, scores.length)
                 .mapToObj(i -> new Proposal(
-                        masks.get(0, i).toFloatArray(),
+                        masks.item(i).values(),
                         scores[i],
-                        presence,
-                        objects.get(0, i).toFloatArray()))
+                        presence[i / each],
+                        objects.item(i).values()))
                 .toList();
     }
 }

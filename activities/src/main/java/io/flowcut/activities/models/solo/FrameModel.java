@@ -2,8 +2,10 @@ package io.flowcut.activities.models.solo;
 
 import ai.djl.inference.Predictor;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.trained.ClipFrames;
@@ -70,8 +72,13 @@ record FrameModel(Summary summary, int height, int width, Network<Graph> network
     }
 
     @Override
-    public List<FrameObject> detect(RgbImage image, double minScore) {
-        return predict(List.of(image), image.width(), image.height(), minScore).get(0);
+    public BatchSize batch() {
+        return Detector.batch(network);
+    }
+
+    @Override
+    public List<List<FrameObject>> detect(List<RgbImage> images, double minScore) {
+        return predict(images, images.get(0).width(), images.get(0).height(), minScore);
     }
 
     private static float[] part(float[] values, int index, int length) {

@@ -2,8 +2,10 @@ package io.flowcut.activities.models.solo;
 
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -13,6 +15,7 @@ import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The {@link SoloHead} that ships with FlowCut, on the backbone of the {@link ObjectnessNetwork}. It takes images of any size. Thread-safe. */
 public final class InstanceNetwork {
@@ -32,9 +35,23 @@ public final class InstanceNetwork {
         head = runtime.network(ShippedModel.INSTANCES);
     }
 
-    /** The instances of an image that is divided into so many patches: disjoint masks of its size, each with its mean token as embedding. */
-    public List<FrameObject> detect(RgbImage image, int rows, int columns, double minScore) {
-        Tensor tokens = backbone.tokens(image, rows, columns);
+    /** How many images {@link #detect} best gets. */
+    public BatchSize batch() {
+        return Detector.batch(backbone.network());
+    }
+
+    /**
+     * The instances of each of images that are divided into so many patches: disjoint masks of its size, each with its mean token as
+     * embedding. The backbone takes them together; the head, which is small, takes one at a time.
+     */
+    public List<List<FrameObject>> detect(List<RgbImage> images, int rows, int columns, double minScore) {
+        Tensor tokens = backbone.tokens(images, rows, columns);
+        return IntStream.range(0, images.size())
+                .mapToObj(i -> detect(images.get(i), tokens.item(i), rows, columns, minScore))
+                .toList();
+    }
+
+    private List<FrameObject> detect(RgbImage image, Tensor tokens, int rows, int columns, double minScore) {
         normalise(tokens);
         int height = rows * SoloHead.PATCH;
         int width = columns * SoloHead.PATCH;

@@ -2,6 +2,7 @@ package io.flowcut.activities.models.trained;
 
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
@@ -56,8 +57,13 @@ public interface InstanceModel extends AutoCloseable {
      */
     Predictor<?> predictor(VideoInfo video, IntFunction<RgbImage> frames, double minScore);
 
-    /** The objects of an image with masks of its size, by a model that sees single frames. */
-    default List<FrameObject> detect(RgbImage image, double minScore) {
+    /** How many images {@link #detect} best gets. */
+    default BatchSize batch() {
+        return new BatchSize("images", 1);
+    }
+
+    /** The objects of each of images of one size, with masks of that size, by a model that sees single frames. */
+    default List<List<FrameObject>> detect(List<RgbImage> images, double minScore) {
         throw new IllegalStateException("this model needs neighbouring frames");
     }
 

@@ -4,6 +4,8 @@ import io.flowcut.activities.base.step.FrameStep;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.runtime.BatchSize;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.segment.Tiles;
@@ -14,6 +16,8 @@ import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -30,6 +34,7 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
 
     private final Frames frames;
     private final Detector detector;
+    private final BatchSize batch;
     private final int tiles;
     private final long bytes;
     private final KeyFrameCodec codec = new KeyFrameCodec();
@@ -41,7 +46,7 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
      * @param source closed with the step
      * @param first the frame of the video that the runner calls 0
      * @param isKey takes the runner's numbers
-     * @param together how many are computed together
+     * @param together how many are computed together for each image of the detector's batch
      */
     public record Frames(FrameSource source, int first, IntPredicate isKey, int together) {}
 
@@ -53,6 +58,7 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
     public DetectStep(Frames frames, Detector detector, int tiles, long bytes) {
         this.frames = frames;
         this.detector = detector;
+        batch = detector.batch();
         this.tiles = tiles;
         this.bytes = bytes;
     }
@@ -90,18 +96,22 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
 
     @Override
     public List<byte[]> compute(List<Input> inputs) {
-        return inputs.stream()
-                .map(input -> codec.encode(input.image().map(image -> detect(input.frame(), image))))
-                .toList();
-    }
-
-    private FrameObjects detect(int frame, RgbImage image) {
-        return new FrameObjects(frame, image.width(), image.height(), new Tiles(image, tiles).detect(detector::detect));
+        List<RgbImage> images =
+                inputs.stream().flatMap(input -> input.image().stream()).toList();
+        Iterator<List<FrameObject>> found = Tiles.detect(
+                        images, tiles, all -> batch.run(all, slice -> detector.detectAll(List.copyOf(slice))))
+                .iterator();
+        List<byte[]> records = new ArrayList<>();
+        for (Input input : inputs) {
+            records.add(codec.encode(input.image()
+                    .map(image -> new FrameObjects(input.frame(), image.width(), image.height(), found.next()))));
+        }
+        return records;
     }
 
     @Override
     public int batch() {
-        return frames.together();
+        return frames.together() * batch.size();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.flowcut.activities.propose.api;
 
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.objects.FrameObject;
@@ -17,8 +18,15 @@ import java.util.function.UnaryOperator;
 public record TrainedDetector(Lease<InstanceModel> lease, double minScore, UnaryOperator<FrameObject> finish)
         implements Detector {
     @Override
-    public List<FrameObject> detect(RgbImage image) {
-        return lease.model().detect(image, minScore).stream().map(finish).toList();
+    public List<List<FrameObject>> detectAll(List<RgbImage> images) {
+        return lease.model().detect(images, minScore).stream()
+                .map(objects -> objects.stream().map(finish).toList())
+                .toList();
+    }
+
+    @Override
+    public BatchSize batch() {
+        return lease.model().batch();
     }
 
     @Override

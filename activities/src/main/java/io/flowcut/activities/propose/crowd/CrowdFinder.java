@@ -9,6 +9,7 @@ import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.objects.FrameObject;
@@ -206,11 +207,26 @@ final class CrowdFinder {
 
     private record InWindow(InstanceNetwork network, TileLayout layout) implements Detector {
         @Override
-        public List<FrameObject> detect(RgbImage image) {
+        public List<List<FrameObject>> detectAll(List<RgbImage> images) {
             Box window = layout.window();
-            return network.detect(image.cut(window), layout.rows(), layout.columns(), WEAKEST).stream()
-                    .map(one -> one.with(one.mask().placed(window.left(), window.top(), image.width(), image.height())))
+            RgbImage first = images.get(0);
+            return network
+                    .detect(
+                            images.stream().map(image -> image.cut(window)).toList(),
+                            layout.rows(),
+                            layout.columns(),
+                            WEAKEST)
+                    .stream()
+                    .map(objects -> objects.stream()
+                            .map(one -> one.with(
+                                    one.mask().placed(window.left(), window.top(), first.width(), first.height())))
+                            .toList())
                     .toList();
+        }
+
+        @Override
+        public BatchSize batch() {
+            return network.batch();
         }
 
         @Override

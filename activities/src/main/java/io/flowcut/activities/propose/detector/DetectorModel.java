@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.detector;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.DetectorCard;
@@ -70,9 +71,17 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
     }
 
     private record Cached(Model<Detector> model) implements Detector {
+
         @Override
-        public List<FrameObject> detect(RgbImage image) {
-            return model.run("an image", detector -> detector.detect(image));
+        public List<List<FrameObject>> detectAll(List<RgbImage> images) {
+            return model.run(
+                    images.size() == 1 ? "an image" : images.size() + " images",
+                    detector -> detector.detectAll(images));
+        }
+
+        @Override
+        public BatchSize batch() {
+            return Detector.batch(model.network());
         }
 
         @Override

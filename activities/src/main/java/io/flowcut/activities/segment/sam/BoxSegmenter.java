@@ -1,8 +1,10 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.base.Suppliers;
 import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -15,6 +17,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,12 +25,19 @@ import java.util.stream.IntStream;
 /** Lets SAM 2.1 give boxes their masks. The boxes of one view of an image share a pass of its encoder. Thread-safe. */
 public final class BoxSegmenter implements AutoCloseable {
 
+    /** The decoder's arrays for one box in an image of 1024 pixels. */
+    private static final long BYTES_PER_BOX = 128 << 20;
+
+    private static final int LARGEST_BATCH = 32;
+
     private final Model<Sam> model;
+    private final Supplier<BatchSize> batch;
     private final ImageTensor tensors;
 
     /** @param name of the model in the cache, or its folder */
     public BoxSegmenter(ModelRuntime runtime, String name) {
         model = SamSegmenter.open(runtime, name);
+        batch = Suppliers.memoize(() -> model.network().gpuBatch("boxes", BYTES_PER_BOX, LARGEST_BATCH))::get;
         tensors = new ImageTensor(model.card().input());
     }
 
@@ -84,15 +94,21 @@ public final class BoxSegmenter implements AutoCloseable {
                 .forEach((view, members) -> {
                     Tensor stretched = tensors.of(List.of(image.cut(view)), side, side);
                     ImageEmbedding seen = model.run("an image", sam -> sam.see(stretched));
-                    for (int member : members) {
-                        Prompt prompt = Prompt.box(boxes.get(member).box(), view, side);
-                        float[] logits = model.run("an image", sam -> sam.segment(seen, prompt))
-                                .logits();
-                        all[member] = inPixels(
-                                logits,
-                                side / 4,
-                                view,
-                                boxes.get(member).reach().within(view));
+                    BatchSize size = batch.get();
+                    List<Logits> found = model.run(
+                            "an image",
+                            sam -> sam.segment(
+                                    seen,
+                                    members.stream().map(boxes::get).toList(),
+                                    one -> Prompt.box(one.box(), view, side),
+                                    size,
+                                    (one, object) -> inPixels(
+                                            object.logits(),
+                                            side / 4,
+                                            view,
+                                            one.reach().within(view))));
+                    for (int i = 0; i < found.size(); i++) {
+                        all[members.get(i)] = found.get(i);
                     }
                 });
         return List.of(all);

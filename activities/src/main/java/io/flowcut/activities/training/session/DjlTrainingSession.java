@@ -283,5 +283,6 @@ public final class DjlTrainingSession implements TrainingSession {
     public void close() {
         learner.close();
         manager.close();
+        Engines.releaseGpuCache();
     }
 }

@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.tuple;
 import ai.onnx.proto.OnnxMl.ModelProto;
 import ai.onnx.proto.OnnxMl.TensorProto;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
@@ -88,6 +91,47 @@ class GraphDetectorTest {
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining("\n");
         assertThat(detectors.cache().names()).isEmpty();
+    }
+
+    /** The score of a detection is the brightness of its image. */
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 1})
+    void imagesInABatchGiveWhatTheyGiveAloneAlsoWhereTheGraphOnlyClaimsToTakeBatches(int tracedBatch) {
+        graph.metadata("names", "['cat']");
+        graph.metadata("stride", "32");
+        Value score = graph.floatInput("images", "batch", 3, 64, 64)
+                .reshape(tracedBatch, 1, 3 * 64 * 64)
+                .apply("ReduceMean", graph.integers(-1));
+        Value box = graph.constant(new Tensor(new long[] {1, 1, 4}, new float[] {22, 30, 20, 10}))
+                .forEachOf(score, 3);
+        graph.output(
+                "output0",
+                box.concat(2, score).transpose(0, 2, 1).apply("Tile", graph.integers(1, 1, 84)),
+                "batch",
+                5,
+                84);
+        ModelCard card = detectors.add(file(), NONE);
+        List<RgbImage> images = IntStream.of(40, 100, 220)
+                .mapToObj(level -> {
+                    byte[] pixels = new byte[3 * 64 * 64];
+                    Arrays.fill(pixels, (byte) level);
+                    return new RgbImage(64, 64, pixels);
+                })
+                .toList();
+        List<List<FrameObject>> alone =
+                images.stream().map(image -> detectors.detect(card, image)).toList();
+
+        assertThat(alone).doesNotHaveDuplicates();
+        try (ModelRuntime runtime = new ModelRuntime(detectors.cache(), "cpu", 1);
+                Model<Detector> model =
+                        Architectures.open(runtime, card.name(), ModelCard.Kind.DETECTOR, Detector.class)) {
+            // The second batch is filled up to the size of the first.
+            for (int from = 0; from < 2; from++) {
+                List<RgbImage> some = images.subList(from, 3);
+                List<List<FrameObject>> together = model.run("images", detector -> detector.detectAll(some));
+                assertThat(together).isEqualTo(alone.subList(from, 3));
+            }
+        }
     }
 
     @Test

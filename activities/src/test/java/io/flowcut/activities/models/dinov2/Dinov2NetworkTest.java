@@ -10,6 +10,7 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.runtime.CudaKernels;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Network;
@@ -41,6 +42,25 @@ class Dinov2NetworkTest {
         try (InputStream in = Dinov2NetworkTest.class.getResourceAsStream("/pretrained/" + resource)) {
             Files.copy(in, folder.resolve(name));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dinov2-plain", "dinov2-gated", "dinov2-registers"})
+    void cudaHasAKernelForEachNodeOfItsExport(String name) throws IOException {
+        copy(name + ".safetensors", "model.safetensors");
+        copy(name + ".json", "config.json");
+        OnnxGraph graph = new OnnxGraph("backbone");
+        try (Dinov2Network network = load(1)) {
+            graph.output(
+                    "tokens",
+                    network.export(graph.floatInput("images", "batch", 3, "h", "w"), 2, 3),
+                    "batch",
+                    6,
+                    "width");
+        }
+        graph.write(folder.resolve("model.onnx"));
+
+        assertThat(CudaKernels.leftOnCpu(folder.resolve("model.onnx"))).isEmpty();
     }
 
     /** Two pictures of another size than that of its training, so that places are interpolated. */

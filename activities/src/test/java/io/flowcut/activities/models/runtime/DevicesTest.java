@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ai.djl.Device;
+import ai.djl.engine.EngineException;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +75,23 @@ class DevicesTest {
                 .hasMessage(message)
                 .extracting(thrown -> ((FlowCutException) thrown).type())
                 .isEqualTo(ErrorType.CONFIG);
+    }
+
+    @Test
+    void anEngineWhoseKernelFailsCannotUseTheGpuUnlessThatIsOnlyFull() {
+        Function<String, Optional<String>> obstacle = words -> Engines.kernelObstacle(
+                Engines.PYTORCH,
+                EngineFailures.ofRunning("PyTorch on gpu:0", "a test kernel", new EngineException(words)));
+
+        assertThat(obstacle.apply("CUDA error: no kernel image is available for execution on the device"))
+                .get()
+                .asString()
+                .contains("V100", "cu126");
+        assertThat(obstacle.apply("cuDNN error: CUDNN_STATUS_NOT_INITIALIZED"))
+                .get()
+                .asString()
+                .contains("gpu:0", "CUDNN_STATUS_NOT_INITIALIZED");
+        assertThat(obstacle.apply("CUDA out of memory")).isEmpty();
     }
 
     @Test

@@ -46,6 +46,10 @@ class IntegerProductsTest {
         return Files.readAllBytes(folder.resolve("product.onnx"));
     }
 
+    private static byte[] floats(byte[] graph) throws IOException {
+        return CudaGraph.of(ModelProto.parseFrom(graph)).toByteArray();
+    }
+
     private float[] run(byte[] graph, Function<Graph, List<Tensor>> work) throws IOException {
         Files.write(folder.resolve("model.onnx"), graph);
         Files.writeString(folder.resolve("card.json"), """
@@ -61,7 +65,7 @@ class IntegerProductsTest {
         byte[] row = new byte[LENGTH * LENGTH];
         Arrays.fill(row, (byte) 255);
 
-        for (byte[] graph : List.of(product(), Dequantiser.apply(product()).orElseThrow())) {
+        for (byte[] graph : List.of(product(), floats(product()))) {
             assertThat(run(graph, loaded -> loaded.run(row, LENGTH, LENGTH))).containsOnly(LENGTH * 255 * 127);
         }
     }
@@ -69,7 +73,7 @@ class IntegerProductsTest {
     @Test
     void theBackboneForAGpuHasNoIntegerOperatorsAndGivesTheSameTokens() throws IOException {
         byte[] integers = ShippedModel.OBJECTNESS.read();
-        byte[] floats = Dequantiser.apply(integers).orElseThrow();
+        byte[] floats = floats(integers);
         float[] pixels = new float[3 * 56 * 70];
         for (int i = 0; i < pixels.length; i++) {
             pixels[i] = (float) (0.5 + 0.4 * Math.sin(i % 70 / 9.0) * Math.cos(i / 70 / 7.0));
@@ -86,6 +90,8 @@ class IntegerProductsTest {
 
     @Test
     void aGraphOfFloatsIsLoadedAsItIs() throws IOException {
-        assertThat(Dequantiser.apply(ShippedModel.FUSION.read())).isEmpty();
+        ModelProto fusion = ModelProto.parseFrom(ShippedModel.FUSION.read());
+
+        assertThat(CudaGraph.of(fusion)).isSameAs(fusion);
     }
 }

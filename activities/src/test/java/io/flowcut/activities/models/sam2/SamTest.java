@@ -10,6 +10,7 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.workflows.error.FlowCutException;
@@ -95,6 +96,24 @@ class SamTest {
         same("box", sam.propose(picture, BOX));
         same("all", sam.propose(picture, ALL));
         same("none", sam.propose(picture, new Prompt(new float[0], new int[0])));
+    }
+
+    @Test
+    void boxesInBatchesGetTheMasksThatTheyGetAlone() {
+        List<Prompt> boxes =
+                List.of(BOX, Prompt.box(0, 0, 40, 30), Prompt.box(60, 50, 120, 128), Prompt.box(5, 90, 30, 100));
+
+        List<Proposal> together =
+                sam.segment(picture, boxes, box -> box, new BatchSize("boxes", 3), (box, object) -> object);
+
+        assertThat(together).hasSameSizeAs(boxes);
+        for (int i = 0; i < boxes.size(); i++) {
+            Proposal alone = sam.segment(picture, boxes.get(i));
+            assertThat(together.get(i).logits()).containsExactly(alone.logits(), within(1e-4f));
+            assertThat(together.get(i).pointer()).containsExactly(alone.pointer(), within(1e-4f));
+            assertThat(together.get(i).score()).isCloseTo(alone.score(), within(1e-5f));
+            assertThat(together.get(i).presence()).isCloseTo(alone.presence(), within(1e-4f));
+        }
     }
 
     private Memory memory(Prompt prompt) {

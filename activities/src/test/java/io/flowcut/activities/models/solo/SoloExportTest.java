@@ -8,21 +8,27 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
+import com.google.common.primitives.Bytes;
+import io.flowcut.activities.models.architecture.Texture;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.CudaGraphs;
+import io.flowcut.activities.models.runtime.CudaKernels;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.workflows.config.NetworkConfig;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +77,36 @@ class SoloExportTest {
                         .containsExactly(expected.get(i).toFloatArray(), offset(1e-3f));
             }
         }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(strings = {"", "random"})
+    void forAGpuATrainedModelHasAKernelForEachNodeAndGivesTheSameInBatches(String kind) throws IOException {
+        NetworkConfig config =
+                new NetworkConfig("dinov2", "", 32, 64, 128, 0, 16, 0, 0, false, 0, false, false, false, kind);
+        FrozenBackbone backbone = FrozenBackbone.shipped();
+        SoloHead head = new SoloHead(config, backbone.width(), 1);
+        try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
+            head.start(manager, 5);
+            SoloGraph.write(folder.resolve("model.onnx"), config, backbone, head, List.of("cat"));
+        }
+        SoloGraph.writeBackbone(folder.resolve("backbone.onnx"), config, backbone);
+
+        Path rewritten = CudaGraphs.rewritten(folder.resolve("model.onnx"));
+        Texture texture = new Texture(200, 50);
+        byte[] last = texture.part(100, 0, 100, 50, false).pixels();
+        byte[] both = Bytes.concat(texture.part(0, 0, 100, 50, false).pixels(), last);
+        List<Tensor> outputs = CudaGraphs.run(
+                rewritten,
+                graph -> List.of(
+                        graph.run(last, 1, 50, 100, 3).get(1),
+                        graph.run(both, 2, 50, 100, 3).get(1)));
+
+        assertThat(outputs.get(1).item(1).values())
+                .containsExactly(outputs.get(0).values(), offset(1e-3f))
+                .isNotEqualTo(outputs.get(1).item(0).values());
+        assertThat(CudaKernels.leftOnCpu(folder.resolve("backbone.onnx"))).isEmpty();
     }
 
     /** Four patches over three blocks of 2x2 pixels: two show the first two blocks, one a part of these, and one the third block. */

@@ -2,17 +2,25 @@ package io.flowcut.activities.propose.detector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.classes.DetectorClasses;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.propose.api.DetectStep;
 import io.flowcut.activities.segment.Appearance;
 import io.flowcut.activities.segment.Tiles;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +56,64 @@ class DetectionTest {
                 .toList();
     }
 
+    private static List<List<FrameObject>> detectAll(List<RgbImage> images) {
+        return images.stream().map(DetectionTest::detect).toList();
+    }
+
+    /** The records of eight frames, of which every second one is a key frame, by a detector that has memory for six images. */
+    private static List<byte[]> records(int batch, List<Integer> calls) {
+        Detector detector = new Detector() {
+            @Override
+            public List<List<FrameObject>> detectAll(List<RgbImage> images) {
+                calls.add(images.size());
+                if (images.size() > 6) {
+                    throw new FlowCutException(ErrorType.OUT_OF_MEMORY, "the GPU is full");
+                }
+                assertThat(images)
+                        .allMatch(image -> image.width() == images.get(0).width());
+                return DetectionTest.detectAll(images);
+            }
+
+            @Override
+            public BatchSize batch() {
+                return new BatchSize("images", batch);
+            }
+
+            @Override
+            public void close() {}
+        };
+        FrameSource source = new FrameSource() {
+            @Override
+            public RgbImage read(int frame) {
+                return image(Map.of(new Box(50 * frame, 20 * frame, 14, 14), 0, new Box(50, 10 + frame, 300, 40), 2));
+            }
+
+            @Override
+            public String name(int frame) {
+                return FrameSource.numbered(frame);
+            }
+
+            @Override
+            public void close() {}
+        };
+        try (DetectStep step =
+                new DetectStep(new DetectStep.Frames(source, 0, frame -> frame % 2 == 0, 1), detector, 2, 1)) {
+            return Lists.partition(IntStream.range(0, 8).mapToObj(step::read).toList(), step.batch()).stream()
+                    .flatMap(inputs -> step.compute(inputs).stream())
+                    .toList();
+        }
+    }
+
+    @Test
+    void keyFramesAndTheirTilesGiveTheSameBytesInBatchesWhichAreHalvedWhenMemoryRunsOut() {
+        List<Integer> single = new ArrayList<>();
+        List<Integer> batched = new ArrayList<>();
+
+        assertThat(records(8, batched)).hasSize(8).containsExactlyElementsOf(records(1, single));
+        assertThat(single).hasSize(20).containsOnly(1);
+        assertThat(batched).containsExactly(8, 4, 4, 4, 4, 4);
+    }
+
     private static FrameObject detection(Box box, int width, int height, String name, double score) {
         return FrameObject.ofBox(box, width, height, score).with(null, name, null);
     }
@@ -59,11 +125,11 @@ class DetectionTest {
         Box large = new Box(50, 10, 300, 40);
         RgbImage image = image(Map.of(small, 0, inAllTiles, 1, large, 2));
 
-        assertThat(new Tiles(image, 1).detect(DetectionTest::detect))
+        assertThat(Tiles.detect(List.of(image), 1, DetectionTest::detectAll).get(0))
                 .extracting(one -> one.mask().box())
                 .containsExactly(large);
         Tiles tiles = new Tiles(image, 2);
-        assertThat(tiles.detect(DetectionTest::detect))
+        assertThat(Tiles.detect(List.of(image), 2, DetectionTest::detectAll).get(0))
                 .extracting(one -> one.mask().box())
                 .containsExactlyInAnyOrder(small, inAllTiles, large);
         assertThat(tiles.viewOf(small).area()).isLessThan(WIDTH * HEIGHT / 3);

@@ -1,0 +1,261 @@
+package io.flowcut.activities.models;
+
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Floats;
+import com.sun.jna.NativeLibrary;
+import com.sun.jna.Platform;
+import io.flowcut.activities.base.step.Failures;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.ImagePair;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.architecture.Texture;
+import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.detector.GraphDetector;
+import io.flowcut.activities.models.encoder.ObjectCrop;
+import io.flowcut.activities.models.flownet.NetworkFlow;
+import io.flowcut.activities.models.fusion.FusionNetwork;
+import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.Graph;
+import io.flowcut.activities.models.runtime.ImageTensor;
+import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.runtime.TensorNetwork;
+import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.activities.models.siglip.Siglip;
+import io.flowcut.activities.models.siglip.SiglipEncoder;
+import io.flowcut.activities.models.solo.SoloHead;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.models.tokens.TokenNetwork;
+import io.flowcut.activities.objects.Embedding;
+import io.flowcut.workflows.config.FeaturesConfig;
+import io.flowcut.workflows.config.FlowConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.bytedeco.javacpp.Pointer;
+
+/** Runs a network on a drawn frame as labelling would, and keeps what it gave, how fast, and with how much memory. */
+public final class Benchmark {
+    private static final int WIDTH = 854;
+    private static final int HEIGHT = 480;
+    private static final Duration TIMED = Duration.ofSeconds(1);
+    private static final Duration BETWEEN_SAMPLES = Duration.ofMillis(10);
+
+    /** The planes that the fusion network takes. */
+    private static final int CUES = 16;
+
+    /** The patches of such a frame for the shipped networks. */
+    private static final int ROWS = 21;
+
+    private static final int COLUMNS = 37;
+
+    private final FlowConfig flow;
+    private final FeaturesConfig features;
+    private final Texture texture = new Texture(WIDTH + 4, HEIGHT);
+    private final RgbImage frame = texture.part(0, 0, WIDTH, HEIGHT, false);
+
+    /** @param bytes by how much the memory in use rose at most: that of the GPU, or on the CPU that of the process */
+    public record Result(ComputeDevice device, float[] output, double framesPerSecond, long bytes) {
+        /** 1 less the relative error of the output; 0 where it is no number, or has another size. */
+        public double agreement(Result reference) {
+            double error = output.length == reference.output.length ? 0 : Double.NaN;
+            double size = Double.MIN_NORMAL;
+            for (int i = 0; i < Math.min(output.length, reference.output.length); i++) {
+                error += Math.pow(output[i] - reference.output[i], 2);
+                size += Math.pow(reference.output[i], 2);
+            }
+            return error < size ? 1 - Math.sqrt(error / size) : 0;
+        }
+    }
+
+    /**
+     * @param call gives the output for the last of its frames, which a fault in batches would spoil
+     * @param sideBySide whether each core of a CPU takes a call of its own
+     */
+    private record Work(int frames, boolean sideBySide, Supplier<float[]> call) {}
+
+    /** The settings give the sizes of the images. */
+    public Benchmark(FlowConfig flow, FeaturesConfig features) {
+        this.flow = flow;
+        this.features = features;
+    }
+
+    /** @param runtime has no network loaded; the caller closes it */
+    public Result run(ShippedModel model, ModelRuntime runtime) {
+        return measure(runtime, Engines.ONNX_RUNTIME, () -> new Work(1, true, call(model, runtime)));
+    }
+
+    /** The same for a model of the cache. */
+    public Result run(ModelFolder model, ModelRuntime runtime) {
+        return measure(runtime, model.engine().djlName(), () -> work(model, runtime));
+    }
+
+    /** The same for the graph of a model that FlowCut trained. */
+    public Result run(Path graph, ModelRuntime runtime) {
+        return measure(runtime, Engines.ONNX_RUNTIME, () -> {
+            Network<Graph> network = runtime.network(graph.toString(), graph);
+            int batch = Detector.batch(network).size();
+            byte[] frames =
+                    Bytes.concat(Collections.nCopies(batch, frame.pixels()).toArray(byte[][]::new));
+            return new Work(
+                    batch,
+                    true,
+                    () -> sorted(network.run("frames", loaded -> loaded.run(frames, batch, HEIGHT, WIDTH, 3)).stream()
+                            .map(output -> output.item(batch - 1))
+                            .toList()));
+        });
+    }
+
+    private Supplier<float[]> call(ShippedModel model, ModelRuntime runtime) {
+        if (model == ShippedModel.OBJECTNESS) {
+            ObjectnessNetwork backbone = new ObjectnessNetwork(runtime);
+            return () -> backbone.tokens(List.of(frame), ROWS, COLUMNS).values();
+        }
+        ImageTensor images = new ImageTensor(model.card().input());
+        if (model == ShippedModel.FUSION) {
+            FusionNetwork fusion = new FusionNetwork(runtime);
+            float[] plane = Arrays.copyOf(images.of(List.of(frame), 144, 256).values(), 144 * 256);
+            return () -> fusion.process(Collections.nCopies(CUES, plane), 256, 144);
+        }
+        Network<Graph> head = runtime.network(model);
+        int width = ShippedModel.OBJECTNESS.card().dimension();
+        float[] tokens = Layer.Start.normal(1).values(new SplittableRandom(1), ROWS * COLUMNS * width);
+        List<Tensor> inputs = List.of(
+                images.of(List.of(frame), SoloHead.PATCH * ROWS, SoloHead.PATCH * COLUMNS),
+                new Tensor(new long[] {1, ROWS * COLUMNS, width}, tokens));
+        return () -> sorted(head.run("a frame", graph -> graph.run(inputs)));
+    }
+
+    private Work work(ModelFolder folder, ModelRuntime runtime) {
+        ModelCard card = folder.card();
+        return switch (card.kind()) {
+            case FLOW -> {
+                NetworkFlow network = new NetworkFlow(flow, open(folder, runtime, Graph.class));
+                ImagePair pair = new ImagePair(frame, texture.part(4, 0, WIDTH, HEIGHT, false));
+                yield batched(network.batch(WIDTH, HEIGHT), pair, false, network::estimateAll, FlowField::vectors);
+            }
+            case FEATURES -> {
+                String size = card.input().fixedSize().map(Object::toString).orElse(features.size());
+                TokenNetwork network = new TokenNetwork(
+                        new FeaturesConfig(card.name(), size),
+                        open(folder, runtime, TensorNetwork.class),
+                        card.input());
+                yield batched(network.batch(WIDTH, HEIGHT), frame, false, network::run, tokens -> tokens);
+            }
+            case DETECTOR -> {
+                Model<GraphDetector> model = open(folder, runtime, GraphDetector.class);
+                yield batched(
+                        Detector.batch(model.network()).size(),
+                        frame,
+                        true,
+                        frames -> model.run("frames", detector -> detector.outputs(frames)),
+                        Benchmark::sorted);
+            }
+            case OUTLINE -> {
+                Model<Sam> model = open(folder, runtime, Sam.class);
+                int side = model.run("loading", Sam::sceneSide);
+                Tensor image = new ImageTensor(card.input()).of(List.of(frame), side, side);
+                Prompt box = Prompt.box(side / 4f, side / 4f, side / 2f, side / 2f);
+                yield new Work(
+                        1,
+                        false,
+                        () -> model.run("a frame", sam -> sam.segment(sam.see(image), box))
+                                .logits());
+            }
+            case CLASSES -> {
+                SiglipEncoder encoder = new SiglipEncoder(open(folder, runtime, Siglip.class));
+                List<ObjectCrop> views =
+                        List.of(ObjectCrop.whole(texture.part(0, 0, ObjectCrop.SIDE, ObjectCrop.SIDE, false)));
+                yield batched(4, views, false, encoder::embedEach, Embedding::values);
+            }
+            default ->
+                throw new FlowCutException(
+                        ErrorType.BAD_MODEL,
+                        folder.path() + ": FlowCut uses only the " + card.kind().word() + " network that it ships");
+        };
+    }
+
+    /** The runtime unloads it. */
+    private static <N extends AutoCloseable> Model<N> open(ModelFolder folder, ModelRuntime runtime, Class<N> type) {
+        return Architectures.open(
+                runtime,
+                folder.path().toAbsolutePath().toString(),
+                folder.card().kind(),
+                type);
+    }
+
+    private static <I, O> Work batched(
+            int batch, I input, boolean sideBySide, Function<List<I>, List<O>> network, Function<O, float[]> numbers) {
+        return new Work(
+                batch,
+                sideBySide,
+                () -> numbers.apply(
+                        network.apply(Collections.nCopies(batch, input)).get(batch - 1)));
+    }
+
+    /** Detections of nearly equal scores change places from one device to another. */
+    private static float[] sorted(List<Tensor> outputs) {
+        outputs.forEach(output -> Arrays.sort(output.values()));
+        return Floats.concat(outputs.stream().map(Tensor::values).toArray(float[][]::new));
+    }
+
+    private static Result measure(ModelRuntime runtime, String engine, Supplier<Work> opening) {
+        ComputeDevice device = runtime.device(engine);
+        runtime.engines().load(engine);
+        LongSupplier memory = device.isGpu() ? device::usedMemory : Pointer::physicalBytes;
+        // What the network before this one left would hide this one's memory.
+        System.gc();
+        if (Platform.isLinux()) {
+            NativeLibrary.getInstance("c").getFunction("malloc_trim").invokeInt(new Object[] {0L});
+        }
+        long before = memory.getAsLong();
+        long most = before;
+        CompletableFuture<Result> run = CompletableFuture.supplyAsync(
+                () -> time(opening.get(), device, runtime.engines().threads()), work -> new Thread(work).start());
+        while (!run.isDone()) {
+            LockSupport.parkNanos(BETWEEN_SAMPLES.toNanos());
+            most = Math.max(most, memory.getAsLong());
+        }
+        try {
+            return new Result(device, run.join().output(), run.join().framesPerSecond(), most - before);
+        } catch (CompletionException e) {
+            throw Failures.causeOf(e);
+        }
+    }
+
+    private static Result time(Work work, ComputeDevice device, int threads) {
+        // The first call loads the network, and on a GPU chooses its kernels.
+        float[] output = work.call().get();
+        int calls = work.sideBySide() && !device.isGpu() ? threads : 1;
+        long start = System.nanoTime();
+        long frames = 0;
+        do {
+            frames += IntStream.range(0, calls)
+                    .parallel()
+                    .mapToObj(any -> work.call().get())
+                    .mapToInt(any -> work.frames())
+                    .sum();
+        } while (System.nanoTime() - start < TIMED.toNanos());
+        return new Result(device, output, frames * 1e9 / (System.nanoTime() - start), 0);
+    }
+}
