@@ -56,7 +56,8 @@ public record StorageConfig(
         @Setting(
                 "video codecs that this process decodes beside the usual ones, as ffprobe names them, such as binkvideo,smackvideo")
         String extraCodecs) {
-    public static final StorageConfig DEFAULT = new StorageConfig("", "", "", false, "", 12, "", 10_000_000_000L, "");
+    public static final StorageConfig DEFAULT =
+            new StorageConfig("", "", "", /* pathStyle= */ false, "", 12, "", 10_000_000_000L, "");
 
     public StorageConfig {
         checkEndpoint(endpoint);

@@ -24,7 +24,7 @@ public record LabelRequest(
 
     /** A request with the default settings. */
     public LabelRequest(List<String> inputs, String output) {
-        this(inputs, output, Map.of(), Optional.empty(), false);
+        this(inputs, output, Map.of(), Optional.empty(), /* replace= */ false);
     }
 
     /** The same with other settings. */

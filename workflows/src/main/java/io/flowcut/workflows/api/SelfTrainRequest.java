@@ -29,7 +29,7 @@ public record SelfTrainRequest(
 
     /** A request with the default settings. */
     public SelfTrainRequest(List<String> inputs, String output) {
-        this(inputs, output, Map.of(), Optional.empty(), Optional.empty(), false);
+        this(inputs, output, Map.of(), Optional.empty(), Optional.empty(), /* replace= */ false);
     }
 
     /** The same with other settings. */
