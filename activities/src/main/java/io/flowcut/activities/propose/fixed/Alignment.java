@@ -1,6 +1,8 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -52,18 +54,23 @@ final class Alignment {
 
     /** The reference as it would look at the moment of a frame. */
     PlanarImage referenceAt(PlanarImage frame) {
-        PlanarImage moved = shift(frame)
-                .map(by -> reference.map(plane -> plane.shifted(by[0], by[1])))
-                .orElse(reference);
-        return lit(moved, frame);
+        PlanarImage lit = lit(reference, frame);
+        return shift(frame).map(by -> moved(lit, by[0], by[1], frame)).orElse(lit);
     }
 
     /** A frame as it would look at the moment of the reference. */
     PlanarImage aligned(PlanarImage frame) {
-        PlanarImage moved = shift(frame)
-                .map(by -> frame.map(plane -> plane.shifted(-by[0], -by[1])))
-                .orElse(frame);
-        return lit(moved, reference);
+        PlanarImage lit = lit(frame, reference);
+        return shift(frame).map(by -> moved(lit, -by[0], -by[1], reference)).orElse(lit);
+    }
+
+    /** What the shift uncovers at the border is taken from the other image, so that it is no change. */
+    private static PlanarImage moved(PlanarImage image, double x, double y, PlanarImage other) {
+        Box all = image.green().all();
+        Box inner = all.grown(-(int) Math.ceil(Math.abs(x)), -(int) Math.ceil(Math.abs(y)));
+        BinaryMask inside = BinaryMask.where(all.width(), all.height(), inner, pixel -> true);
+        return other.with(
+                image.map(plane -> plane.shifted(x, y)), new Plane(all.width(), all.height(), inside.pixels()));
     }
 
     private static PlanarImage lit(PlanarImage image, PlanarImage like) {

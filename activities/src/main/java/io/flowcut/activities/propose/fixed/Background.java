@@ -20,17 +20,14 @@ record Background(PlanarImage image, List<Blob> resting) {
     static Background of(Sample sample, double leastContrast) {
         Sample.Change change = sample.change(sample.median());
         Levels levels = new Levels(Math.max(leastContrast, change.contrast()), change.noise());
-        Background found = new Background(sample.median(), List.of());
         List<Blob> stirring = RestingObjects.stirring(sample, change.activity(), levels);
-        if (!stirring.isEmpty()) {
-            found = new Background(uncovered(sample, stirring), List.of()).without(stirring, levels);
-        }
+        PlanarImage image = stirring.isEmpty() ? sample.median() : uncovered(sample, stirring);
         // What lay in a place for most of the time is missing from the darkest or from the lightest values.
-        PlanarImage image = found.image;
         for (PlanarImage other : List.of(sample.dark(), sample.light())) {
-            image = plainer(image, other, levels.faint() / 2, 0);
+            int bias = image.smoothDifference(other).quantile(0.5);
+            image = plainer(image, other, levels.faint() / 2 + bias, 0);
         }
-        return new Background(image, stirring);
+        return new Background(image, List.of()).without(stirring, levels);
     }
 
     /** The same with more objects painted over. */
@@ -72,7 +69,7 @@ record Background(PlanarImage image, List<Blob> resting) {
 
     /** Takes those regions from another image whose outline is seen in this one, and not in the other. */
     private static PlanarImage plainer(PlanarImage image, PlanarImage other, double level, double fewestPixels) {
-        Plane differing = image.difference(other).smoothed().above(level).dilated(1);
+        Plane differing = image.smoothDifference(other).above(level).dilated(1);
         Regions regions = new Regions(differing);
         Plane inner = differing.eroded(EDGE);
         Plane edges = image.map(plane -> plane.smoothed().edges(1)).max();

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  */
 record Examples(double area, double together, List<Look> singles) {
     /** Blobs of several objects are larger, so the usual area is below the median: the smaller blobs hold this share of all pixels. */
-    private static final double SINGLE = 0.3;
+    private static final double SINGLE = 0.2;
 
     /** The side of a tiny object, relative to the frame's, and that of the largest which may be of its kind. */
     private static final double TINY = 0.015;

@@ -94,6 +94,6 @@ public final class FixedCamera {
         Alignment middle = new Alignment(frames.get(1));
         return Stream.of(frames.get(0), frames.get(2))
                 .allMatch(other ->
-                        other.difference(middle.referenceAt(other)).smoothed().quantile(1 - MOVED) > CHANGED);
+                        other.smoothDifference(middle.referenceAt(other)).quantile(1 - MOVED) > CHANGED);
     }
 }

@@ -61,6 +61,11 @@ record PlanarImage(List<Plane> planes) {
         return of(channel -> plane(channel).difference(other.plane(channel))).max();
     }
 
+    /** The same after smoothing both, in which their noise cancels. */
+    Plane smoothDifference(PlanarImage other) {
+        return map(Plane::smoothed).difference(other.map(Plane::smoothed));
+    }
+
     /** The same with the pixels of another image inside a mask. */
     PlanarImage with(PlanarImage other, Plane mask) {
         return of(channel -> {

@@ -70,8 +70,9 @@ final class RestingObjects {
         Plane usual = median.smoothed();
         Plane least = dark.smoothed();
         Plane edges = usual.edges(2);
-        Plane stirs =
-                usual.where(i -> usual.at(i) - least.at(i) > Math.max(levels.floor() / 2, RECEDING * edges.at(i)));
+        int calm = activity.quantile(0.5);
+        int bias = usual.difference(least).quantile(0.5);
+        Plane stirs = usual.where(i -> usual.at(i) - least.at(i) > Math.max(bias + 2, RECEDING * edges.at(i)));
         Plane solid = usual.opened(2);
         Plane inner = solid.eroded(1);
         int[] slopes = IntStream.range(0, usual.values().length)
@@ -113,13 +114,20 @@ final class RestingObjects {
                 boolean recedes = least.cut(box).quantile(0.5, mask) >= ground - contrast / 2;
                 int within = activity.cut(box).quantile(0.5, mask.difference(mask.eroded(1)));
                 int without = activity.cut(box).quantile(0.5, around.difference(mask.dilated(margin - 1)));
-                if (contrast > levels.strong() && recedes && within > CALM * (without + 2)) {
+                if (contrast > levels.strong()
+                        && recedes
+                        && beyond(within, calm) > CALM * (beyond(without, calm) + 2)) {
                     double clarity = height[region] / length[region] * area / length[region];
                     candidates.add(new Candidate(Blob.of(mask, box, colours), clarity));
                 }
             }
         }
         return candidates;
+    }
+
+    /** The change that is not noise. Independent changes add up by their squares. */
+    private static double beyond(int change, int noise) {
+        return Math.sqrt(Math.max(0, change * change - noise * noise));
     }
 
     /** How far the surroundings of an object reach, in pixels. */
@@ -137,7 +145,7 @@ final class RestingObjects {
         // OpenCV's median of bytes counts in 16 bits.
         int radius = (int) Math.min(127, 1.5 * Math.sqrt(largest));
         PlanarImage ground = background.map(plane -> plane.median(radius));
-        Plane difference = background.difference(ground).smoothed();
+        Plane difference = background.smoothDifference(ground);
         Plane marked = difference.above(levels.faint());
         Regions regions = new Regions(marked.closed(2));
         List<Blob> found = new ArrayList<>();

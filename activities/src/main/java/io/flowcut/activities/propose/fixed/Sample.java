@@ -75,7 +75,7 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
                 Plane.empty(background.size().width(), background.size().height());
         int[] sums = new int[activity.values().length];
         for (int t = 0; t < count; t++) {
-            Plane difference = frames.get(t).difference(background).smoothed();
+            Plane difference = frames.get(t).smoothDifference(background);
             int peak = 0;
             for (int i = 0; i < sums.length; i++) {
                 sums[i] += difference.at(i);

@@ -1,8 +1,10 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /** Finds the blobs of frames by their difference from a background. */
@@ -44,7 +46,7 @@ final class Subtraction {
     Found process(PlanarImage frame) {
         PlanarImage background = alignment.referenceAt(frame);
         Plane sharp = frame.difference(background);
-        Plane difference = sharp.smoothed();
+        Plane difference = frame.smoothDifference(background);
         Plane highest = difference.dilated(1);
         int faint = (int) levels.faint();
         // A blurred edge lies at half its height, however low the threshold is.
@@ -64,7 +66,7 @@ final class Subtraction {
                 Box box = regions.box(region);
                 if (regions.area(region) >= fewestPixels
                         && strong.cut(box).quantile(1, regions.mask(region, box)) > 0) {
-                    bodies(regions, region, frame).stream()
+                    bodies(withoutShadow(regions, region, strong, frame, background), box.grown(2, 2), frame).stream()
                             .filter(blob -> blob.area() >= fewestPixels && blob.pixelsIn(strong) > 0)
                             .forEach(blobs::add);
                 }
@@ -74,13 +76,28 @@ final class Subtraction {
                 blobs.size() > MOST_BLOBS ? List.of() : byRestingObjects(blobs, frame), difference, background);
     }
 
-    /** A region without its small holes and thin limbs, which may leave several blobs. */
-    private static List<Blob> bodies(Regions regions, int region, PlanarImage frame) {
+    /**
+     * The mask of a region in its box with a margin. What is a little darker than the ground beside a light object is its shadow. Beside a dark
+     * one, it may as well be a wing.
+     */
+    private static Plane withoutShadow(
+            Regions regions, int region, Plane strong, PlanarImage frame, PlanarImage background) {
         Box box = regions.box(region).grown(2, 2);
-        Plane closed = regions.mask(region, box).closed(1);
+        Plane mask = regions.mask(region, box);
+        IntUnaryOperator place = i -> (box.top() + i / box.width()) * strong.width() + box.left() + i % box.width();
+        Plane darker = mask.where(i -> mask.has(i)
+                && frame.green().at(place.applyAsInt(i)) < background.green().at(place.applyAsInt(i)));
+        Plane core = mask.where(i -> mask.has(i) && strong.has(place.applyAsInt(i)));
+        return darker.quantile(0.9, core) > 0 ? mask : mask.where(i -> core.has(i) || (mask.has(i) && !darker.has(i)));
+    }
+
+    /** A region without its small holes and thin limbs, which may leave several blobs. */
+    private static List<Blob> bodies(Plane mask, Box box, PlanarImage frame) {
+        Plane closed = mask.closed(1);
+        int area = new BinaryMask(mask.width(), mask.height(), mask.values()).area();
         Regions gaps = new Regions(closed.where(i -> !closed.has(i)));
-        Plane solid = closed.where(i ->
-                closed.has(i) || (gaps.at(i) != gaps.at(0) && gaps.area(gaps.at(i)) < HOLE * regions.area(region)));
+        Plane solid =
+                closed.where(i -> closed.has(i) || (gaps.at(i) != gaps.at(0) && gaps.area(gaps.at(i)) < HOLE * area));
         int radius = (int) (THIN * solid.thickness() + 0.25);
         Regions parts = new Regions(radius < 2 ? solid : solid.opened(radius));
         Box inside = new Box(0, 0, box.width(), box.height());

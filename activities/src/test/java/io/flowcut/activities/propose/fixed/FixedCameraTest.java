@@ -1,0 +1,64 @@
+package io.flowcut.activities.propose.fixed;
+
+import static io.flowcut.activities.propose.fixed.Arena.Animal.dark;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.propose.fixed.Arena.Animal;
+import io.flowcut.activities.propose.fixed.Arena.Floor;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FixedCameraTest {
+    private static List<Animal> walker(int frame) {
+        return List.of(dark(30 + 3 * frame, 80));
+    }
+
+    @Test
+    void aCameraThatPansIsRefusedAfterThreeFrames() {
+        Arena arena =
+                new Arena(60, (t, x, y) -> 3 * Floor.BEDDING.grey(t, x + 2 * t, y) - 320, FixedCameraTest::walker);
+        List<Integer> read = new ArrayList<>();
+        FixedCamera.Verdict verdict = FixedCamera.judge(arena.shot(), Arena.SIZE, t -> {
+            read.add(t);
+            return arena.read(t);
+        });
+        assertThat(verdict.isSteady()).isFalse();
+        assertThat(read).hasSize(3);
+    }
+
+    @Test
+    void aVideoWithACutIsRefused() {
+        Floor cut = (t, x, y) -> 3 * Floor.BEDDING.grey(t, t < 45 ? x : y, t < 45 ? y : x) - 320;
+        assertThat(new Arena(60, cut, FixedCameraTest::walker).verdict().suits())
+                .isFalse();
+    }
+
+    @Test
+    void aHandInTheFirstFramesDoesNotMatter() {
+        Floor hand = (t, x, y) -> t < 3 && x > 160 ? 60 : 180;
+        assertThat(new Arena(60, hand, FixedCameraTest::walker).verdict().suits())
+                .isTrue();
+    }
+
+    @Test
+    void anEmptySceneAndAFewFramesAreRefused() {
+        assertThat(new Arena(30, Floor.BEDDING, t -> List.of()).verdict().suits())
+                .isFalse();
+        assertThat(new Arena(1, Floor.PLAIN, FixedCameraTest::walker).verdict().suits())
+                .isFalse();
+    }
+
+    @Test
+    void patternedObjectsThatChangeTheirSizeAreLeftToMotion() {
+        FixedCamera.Verdict verdict = new Arena(
+                        40,
+                        (t, x, y) -> 130,
+                        t -> List.of(
+                                new Animal(20 + 5 * t, 70, 10 + t, 8 + t, 0, 30),
+                                new Animal(20 + 5 * t, 75 + t / 2.0, 10 + t, 8 + t, 0, 230)))
+                .verdict();
+        assertThat(verdict.isSteady()).isTrue();
+        assertThat(verdict.suits()).isFalse();
+    }
+}
