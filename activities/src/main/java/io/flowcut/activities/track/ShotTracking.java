@@ -39,8 +39,6 @@ final class ShotTracking implements AutoCloseable {
     /** The tracks whose identities the user gave. They go on from shot to shot. */
     private final TrackSheet given;
 
-    private int masks;
-
     /**
      * @param records the masks of the view's frames; closed with this
      * @param motions opens the motion of these frames
@@ -98,7 +96,7 @@ final class ShotTracking implements AutoCloseable {
         for (int t = shot.first(); t < shot.end(); t++) {
             FrameObjects frame = usable(codec.decode(records.next()));
             segments.add(frame);
-            masks += frame.objects().size() * (int) view.span(frame.frame()).count();
+
             builder.add(
                     new FrameObjects(frame.frame() - shot.first(), frame.width(), frame.height(), frame.objects()),
                     motions.next());
@@ -149,11 +147,6 @@ final class ShotTracking implements AutoCloseable {
 
     private FrameObjects usable(FrameObjects frame) {
         return view.visible(frame.from(config.minMaskScore()));
-    }
-
-    /** The masks that were given for all frames so far, in frames of the whole video. */
-    int masks() {
-        return masks;
     }
 
     @Override

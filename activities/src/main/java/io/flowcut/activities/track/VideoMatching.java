@@ -185,7 +185,12 @@ public final class VideoMatching {
             List<Track> tracks = tracking.finish();
             Counts counts = rules.input() != TrackingRules.Input.EVERY_FRAME
                     ? pair(video, tracks, shots, config, writer, progress)
-                    : new Counts(tracking.masks(), tracks.size(), writer.count());
+                    : new Counts(
+                            tracks.stream()
+                                    .mapToInt(track -> track.masks().size())
+                                    .sum(),
+                            tracks.size(),
+                            writer.count());
             // What the tracks were made from is kept as long as they are.
             StepProgress listed = progress.tally("chunks listed");
             Iterable<ArtifactRef> stored =

@@ -54,7 +54,7 @@ class VideoMatchingTest {
         MatchingResult result = match(chunks, 9, 0, progress);
         // The frames, and then the chunks that are kept.
         assertThat(progress.reported).containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 1, 2, 3);
-        assertThat(result.maskCount()).isEqualTo(18);
+        assertThat(result.maskCount()).isEqualTo(9);
         assertThat(result.trackCount()).isEqualTo(1);
         assertThat(result.stats().computed()).isEqualTo(9);
         assertThat(tracks(result).get(0).masks())

@@ -4,9 +4,6 @@ import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
-import io.flowcut.activities.flow.CoarseFlow;
-import io.flowcut.activities.flow.Median;
-import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.runtime.BatchSize;
@@ -25,7 +22,6 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
-import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
@@ -43,14 +39,10 @@ import java.util.stream.IntStream;
 
 /**
  * Finds the instances that motion misses or merges, in the shots whose objects are {@linkplain ObjectCount small or many}. The {@link InstanceNetwork}
- * runs on their key frames in a {@link TileLayout}, and {@link Resemblance} keeps what looks like the things that move. Where only
- * {@link TinyObjects} move before a fixed camera, these take the place of what motion found.
+ * runs on their key frames in a {@link TileLayout}, and {@link Resemblance} keeps what looks like the things that move.
  */
 final class CrowdFinder {
-    private static final int VERSION = 5;
-
-    /** The median motion of a fixed camera, in cells of the flow a frame. */
-    private static final double STILL = 0.02;
+    private static final int VERSION = 6;
 
     /** Frames between the empty key frames of the other parts, which end the tracks of their neighbours. */
     private static final int IDLE_STEP = 8;
@@ -109,18 +101,7 @@ final class CrowdFinder {
                         count.add(read(each, searched));
                     }
                 }
-                List<List<FrameObject>> tiny = hasFixedCamera(part)
-                        ? new TinyObjects(
-                                        new FrameSize(video.width(), video.height()),
-                                        frames,
-                                        () -> searched.finished(0))
-                                .process(part, shot)
-                        : List.of();
-                Function<TileLayout, List<Optional<FrameObjects>>> detect =
-                        layout -> detect(layout, part, frames.get(), searched);
-                if (!tiny.isEmpty()) {
-                    writer.add(withTiny(part, tiny, detect));
-                } else if (count.isSmallOrMany()) {
+                if (count.isSmallOrMany()) {
                     List<List<FrameObject>> moving = read(part, searched);
                     double duration = seconds.applyAsDouble(part.end() - 1) - seconds.applyAsDouble(part.first());
                     writer.add(TileLayout.of(
@@ -128,7 +109,7 @@ final class CrowdFinder {
                                     video.width(),
                                     video.height(),
                                     duration > 0 ? (part.size() - 1) / duration : 0)
-                            .map(layout -> rated(detect.apply(layout), moving))
+                            .map(layout -> rated(detect(layout, part, frames.get(), searched), moving))
                             .orElseGet(() -> idle(part)));
                 } else {
                     writer.add(idle(part));
@@ -147,42 +128,6 @@ final class CrowdFinder {
         }
         progress.finished(0);
         return masks;
-    }
-
-    private boolean hasFixedCamera(FrameRange part) {
-        try (ChunkedRecords flows = keys.records(host.store(), part.first(), keys::coarseFlow)) {
-            return Median.of(IntStream.range(0, part.size())
-                            .mapToObj(t -> CoarseFlow.decode(flows.next()).camera())
-                            .mapToDouble(camera -> Math.hypot(camera.x(0, 0), camera.y(0, 0)))
-                            .toArray())
-                    < STILL;
-        }
-    }
-
-    /**
-     * Tiny objects in every frame, and in key frames the network's instances that stand beside them. Tiny objects fill no patch, so they are no
-     * examples for {@link Resemblance}.
-     */
-    private List<byte[]> withTiny(
-            FrameRange part, List<List<FrameObject>> tiny, Function<TileLayout, List<Optional<FrameObjects>>> detect) {
-        // Each frame counts as a step of tracking now, and a longer gap would end the network's tracks.
-        TileLayout layout =
-                TileLayout.of(new Box(0, 0, video.width(), video.height()), MatchingConfig.DEFAULT.maxGap());
-        List<Optional<FrameObjects>> keyFrames =
-                movingOnly ? Collections.nCopies(part.size(), Optional.empty()) : detect.apply(layout);
-        return IntStream.range(0, part.size())
-                .mapToObj(t -> {
-                    List<FrameObject> all = new ArrayList<>(tiny.get(t));
-                    for (FrameObject instance :
-                            keyFrames.get(t).map(FrameObjects::objects).orElse(List.of())) {
-                        if (tiny.get(t).stream().noneMatch(one -> one.mask().iou(instance.mask()) > 0)) {
-                            all.add(new FrameObject(instance.mask(), Math.sqrt(instance.score())));
-                        }
-                    }
-                    return CODEC.encode(Optional.of(new FrameObjects(
-                            part.first() + t, video.width(), video.height(), all, !layout.isKeyFrame(t, part.size()))));
-                })
-                .toList();
     }
 
     private List<Optional<FrameObjects>> detect(

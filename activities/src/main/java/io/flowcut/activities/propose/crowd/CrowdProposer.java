@@ -5,7 +5,6 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.solo.InstanceNetwork;
-import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
@@ -22,10 +21,9 @@ import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Proposes what the shipped instance network finds where the objects of motion are small or many. */
 public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network, Segmenter segmenter)
@@ -61,18 +59,13 @@ public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network,
 
     @Override
     public boolean isIdle(VideoKeys keys, ArtifactStore store) {
-        return frames(keys, store, found -> !found.objects().isEmpty()).isEmpty();
-    }
-
-    private BitSet frames(VideoKeys keys, ArtifactStore store, Predicate<FrameObjects> wanted) {
-        BitSet frames = new BitSet();
         KeyFrameCodec codec = new KeyFrameCodec();
         try (ChunkedRecords records = keys.records(store, 0, chunk -> key(keys, chunk))) {
-            for (int frame = 0; frame < keys.video().frames(); frame++) {
-                frames.set(frame, codec.decode(records.next()).filter(wanted).isPresent());
-            }
+            return IntStream.range(0, keys.video().frames())
+                    .allMatch(frame -> codec.decode(records.next())
+                            .map(found -> found.objects().isEmpty())
+                            .orElse(true));
         }
-        return frames;
     }
 
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
