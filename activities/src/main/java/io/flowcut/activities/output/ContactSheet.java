@@ -1,12 +1,15 @@
 package io.flowcut.activities.output;
 
 import io.flowcut.activities.image.ImageEncoder;
+import io.flowcut.workflows.video.Box;
 import java.awt.Color;
 import java.awt.Graphics2D;
 import java.awt.RenderingHints;
 import java.awt.image.BufferedImage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Images with captions in a grid, as one PNG image. Each is reduced when it is added. */
 public final class ContactSheet {
@@ -34,16 +37,27 @@ public final class ContactSheet {
 
     /** Adds an image of any size, which keeps its aspect; of a long caption the end is shown. */
     public void add(BufferedImage image, String caption) {
+        add(image, caption, Map.of());
+    }
+
+    /** @param objects their boxes in the image, each with its name, which is written after the image is reduced */
+    public void add(BufferedImage image, String caption, Map<Box, String> objects) {
         BufferedImage cell = new BufferedImage(cellWidth, cellHeight + CAPTION, BufferedImage.TYPE_INT_RGB);
         Graphics2D graphics = begin(cell);
         double scale = Math.min((double) cellWidth / image.getWidth(), (double) cellHeight / image.getHeight());
         int width = Math.max(1, (int) (scale * image.getWidth()));
         int height = Math.max(1, (int) (scale * image.getHeight()));
-        graphics.drawImage(image, (cellWidth - width) / 2, (cellHeight - height) / 2, width, height, null);
+        int left = (cellWidth - width) / 2;
+        int top = (cellHeight - height) / 2;
+        graphics.drawImage(image, left, top, width, height, null);
+        Map<Box, String> reduced = new LinkedHashMap<>();
+        objects.forEach((box, name) -> reduced.put(box.scaled(scale, scale).moved(left, top), name));
+        Lettering lettering = new Lettering(LETTERS);
+        lettering.labelApart(cell.getSubimage(0, 0, cellWidth, cellHeight), reduced);
         String shown = caption.length() <= LONGEST_CAPTION
                 ? caption
                 : "..." + caption.substring(caption.length() - LONGEST_CAPTION);
-        new Lettering(LETTERS).draw(graphics, shown, 0, cellHeight + CAPTION - 7, 0x404040, 1);
+        lettering.draw(graphics, shown, 0, cellHeight + CAPTION - 7, 0x404040, 1);
         graphics.dispose();
         cells.add(cell);
     }

@@ -23,6 +23,8 @@ import org.bytedeco.opencv.opencv_core.Size;
  */
 public record Lettering(int height) {
     private static final int FONT = opencv_imgproc.FONT_HERSHEY_SIMPLEX;
+    /** The share of an object's box that a name may cover. */
+    private static final double MOST_HIDDEN = 0.1;
 
     public Lettering {
         NativeLibraries.load();
@@ -64,29 +66,54 @@ public record Lettering(int height) {
 
     /** Draws white text with a dark line around it in the middle of a box, and within the width of the image. */
     public void label(BufferedImage image, String text, Box box) {
-        int stroke = Math.max(1, height / 7);
-        Box place = place(image, text, box);
-        int x = place.left();
-        int y = place.bottom();
-        Graphics2D graphics = image.createGraphics();
-        draw(graphics, text, x, y, 0, 4 * stroke);
-        draw(graphics, text, x, y, 0xffffff, stroke);
-        graphics.dispose();
+        outline(image, text, middle(image, text, box));
     }
 
-    /** Labels several boxes, but leaves out a text that would cover an earlier one, as in a crowd. */
-    public void labelApart(BufferedImage image, Map<Box, String> texts) {
+    /**
+     * Writes names on or beside their objects, where they hide neither an object nor an earlier name. A name without
+     * such a place is left out, as in a crowd. Where all objects have the same name, it is written once.
+     *
+     * @param objects the box of each with its name, which may be empty
+     */
+    public void labelApart(BufferedImage image, Map<Box, String> objects) {
+        Box whole = new Box(0, 0, image.getWidth(), image.getHeight());
+        int margin = 2 * stroke();
         List<Box> taken = new ArrayList<>();
-        texts.forEach((box, text) -> {
-            Box place = place(image, text, box).grown(0.1);
-            if (taken.stream().allMatch(other -> other.within(place).area() == 0)) {
-                label(image, text, box);
-                taken.add(place);
+        boolean oneName = objects.values().stream().distinct().count() == 1;
+        objects.forEach((box, name) -> {
+            if (name.isEmpty() || (oneName && !taken.isEmpty())) {
+                return;
+            }
+            Box middle = middle(image, name, box);
+            int x = (box.width() + middle.width()) / 2 + margin + 1;
+            int y = (box.height() + height) / 2 + margin + 1;
+            for (Box place :
+                    List.of(middle, middle.moved(0, -y), middle.moved(0, y), middle.moved(x, 0), middle.moved(-x, 0))) {
+                Box covered = place.grown(margin, margin);
+                if (place.within(whole).equals(place)
+                        && taken.stream().noneMatch(covered::meets)
+                        && objects.keySet().stream()
+                                .allMatch(object -> object.within(covered).area() <= MOST_HIDDEN * object.area())) {
+                    outline(image, name, place);
+                    taken.add(covered);
+                    return;
+                }
             }
         });
     }
 
-    private Box place(BufferedImage image, String text, Box box) {
+    private void outline(BufferedImage image, String text, Box place) {
+        Graphics2D graphics = image.createGraphics();
+        draw(graphics, text, place.left(), place.bottom(), 0, 4 * stroke());
+        draw(graphics, text, place.left(), place.bottom(), 0xffffff, stroke());
+        graphics.dispose();
+    }
+
+    private int stroke() {
+        return Math.max(1, height / 7);
+    }
+
+    private Box middle(BufferedImage image, String text, Box box) {
         int width = width(text);
         int left = Math.max(0, Math.min(image.getWidth() - width, box.left() + (box.width() - width) / 2));
         return new Box(left, box.top() + (box.height() + height) / 2 - height, width, height);

@@ -16,7 +16,6 @@ import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.ContactSheet;
-import io.flowcut.activities.output.Lettering;
 import io.flowcut.activities.output.MaskOverlay;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
@@ -26,7 +25,6 @@ import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
-import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;
@@ -117,7 +115,8 @@ public final class HtmlReport {
         String template = resource("report.html")
                 .replace("@@CSS@@", resource("player.css") + resource("report.css"))
                 .replace(
-                        "@@SCRIPT@@", script("dom.js", "masks.js", "zoom.js", "timeline.js", "player.js", "report.js"));
+                        "@@SCRIPT@@",
+                        script("dom.js", "masks.js", "names.js", "zoom.js", "timeline.js", "player.js", "report.js"));
         int data = template.indexOf("@@DATA@@");
         writer.write(template, 0, data);
         JsonGenerator out = json.getFactory().createGenerator(writer);
@@ -194,15 +193,13 @@ public final class HtmlReport {
             for (MasksByFrame.Seen<Track> seen : masks.at(frame)) {
                 Rle mask = seen.pixels().resized(image.width(), image.height());
                 labels.add(seen.track().id(), mask);
-                if (seen.track().named() != null && mask.area() > 0) {
-                    names.put(mask.box(), seen.track().className());
+                if (mask.area() > 0) {
+                    names.put(
+                            mask.box(),
+                            seen.track().named() == null ? "" : seen.track().className());
                 }
             }
-            BufferedImage painted = labels.paint();
-            // Large enough to be read when the sheet has reduced the frame.
-            Lettering letters = new Lettering(Math.max(9, Math.max(image.height() / 16, image.width() / 28)));
-            letters.labelApart(painted, names);
-            sheet.add(painted, tracks.videoId() + ", frame " + (frame + 1));
+            sheet.add(labels.paint(), tracks.videoId() + ", frame " + (frame + 1), names);
         }
     }
 

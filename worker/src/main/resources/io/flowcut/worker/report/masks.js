@@ -1,7 +1,7 @@
 // Paints masks. A mask is its run lengths in row order, outside first; a run inside the mask ends with its row.
 import { clamp } from "./dom.js";
 
-/** @import { Place, Point, Zoom } from "./zoom.js" */
+/** @import { Place, Zoom } from "./zoom.js" */
 /** @typedef {{width: number, height: number}} Size */
 
 /**
@@ -169,22 +169,4 @@ export class Overlay {
     });
     return spans;
   }
-}
-
-/**
- * @param {CanvasRenderingContext2D} pen
- * @param {string} text
- * @param {Point} top the pixel above which it stands, so that it hides nothing of a small object
- * @param {number[]} channels
- * @param {number} size in pixels
- */
-export function paintLabel(pen, text, top, channels, size) {
-  pen.font = `bold ${size}px system-ui, sans-serif`;
-  Object.assign(pen, { textAlign: "center", lineJoin: "round", lineWidth: size / 4, strokeStyle: "rgba(0,0,0,.8)" });
-  pen.fillStyle = rgb(channels.map((c) => Math.min(255, c + 60)));
-  const half = pen.measureText(text).width / 2;
-  const x = clamp(top.x, half, pen.canvas.width - half);
-  const y = Math.max(size, top.y - size / 4);
-  pen.strokeText(text, x, y);
-  pen.fillText(text, x, y);
 }

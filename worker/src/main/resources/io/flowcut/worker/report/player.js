@@ -1,6 +1,7 @@
 // Plays one video with its masks, in the report and in a review. A page has one player.
 import { clamp, find } from "./dom.js";
-import { Overlay, areaAt, colour, paintLabel, placeOf } from "./masks.js";
+import { Overlay, areaAt, colour, placeOf } from "./masks.js";
+import { Names } from "./names.js";
 import { Timeline } from "./timeline.js";
 import { Zoom, between } from "./zoom.js";
 
@@ -475,20 +476,20 @@ export class Player {
     overlay.drawTo(pen);
 
     const crowd = new Set(masks.map(({ track }) => track.named?.name)).size > 1 ? CROWD : CROWD_OF_ONE_CLASS;
-    for (const { track, runs, selected } of this.#toggles.i.checked ? masks : []) {
-      const name = selected || masks.length <= crowd ? (track.named?.name ?? "") : "";
-      this.#label(pen, `${track.id} ${name}`.trim(), placeOf(runs, video), colour(track.id), density);
-    }
+    const objects = (this.#toggles.i.checked ? [...masks].reverse() : []).flatMap(({ track, runs, selected }) => {
+      const place = placeOf(runs, video);
+      return place ? [{ track, selected, box: this.#box(place) }] : [];
+    });
+    const boxes = objects.map(({ box }) => box);
+    const names = new Names(pen, 13 * density, boxes);
     for (const { place, text } of this.pointers.filter((one) => one.frame === frame.index)) {
       const around = this.#rectangle(pen, place, "#ffd60a", density, place.width ? 6 : 12);
-      // It stands below the box, since the track's own label is above.
-      this.#label(
-        pen,
-        text,
-        { ...place, y: place.y + place.height + (around + 18 * density) / height / zoom.scale },
-        [255, 214, 10],
-        density,
-      );
+      names.write(text, around, [255, 214, 10], { always: true });
+    }
+    for (const { track, selected, box } of objects) {
+      const name = selected || masks.length <= crowd ? track.named?.name : undefined;
+      if (name && names.write(`${track.id} ${name}`, box, colour(track.id), { always: selected })) continue;
+      names.write(String(track.id), box, colour(track.id), { always: selected });
     }
     const box = this.#dragged ?? draft?.box;
     if (box?.length) this.#rectangle(pen, between(box[0], box[1]), "#28dcff", density, 0);
@@ -509,18 +510,15 @@ export class Player {
   }
 
   /**
-   * @param {CanvasRenderingContext2D} pen
-   * @param {string} text
-   * @param {Place | undefined} place the one that it stands above, if that is in sight
-   * @param {number[]} channels
-   * @param {number} density pixels of the canvas for one of the page
+   * @param {Place} place of the frame
+   * @param {number} margin in pixels of the canvas
+   * @returns {Place} in pixels of the canvas
    */
-  #label(pen, text, place, channels, density) {
-    if (!place) return;
+  #box(place, margin = 0) {
     const from = this.#pixel(place);
     const to = this.#pixel({ x: place.x + place.width, y: place.y + place.height });
-    if (to.x < 0 || to.y < 0 || from.x > this.canvas.width || from.y > this.canvas.height) return;
-    paintLabel(pen, text, { x: (from.x + to.x) / 2, y: from.y }, channels, 13 * density);
+    const [width, height] = [to.x - from.x + 2 * margin, to.y - from.y + 2 * margin];
+    return { x: from.x - margin, y: from.y - margin, width, height };
   }
 
   /**
@@ -529,15 +527,13 @@ export class Player {
    * @param {string} stroke
    * @param {number} density
    * @param {number} margin in pixels of the page
-   * @returns {number} that in pixels of the canvas
+   * @returns {Place} what was drawn, in pixels of the canvas
    */
   #rectangle(pen, place, stroke, density, margin) {
-    const from = this.#pixel(place);
-    const to = this.#pixel({ x: place.x + place.width, y: place.y + place.height });
-    const around = margin * density;
+    const around = this.#box(place, margin * density);
     Object.assign(pen, { strokeStyle: stroke, lineWidth: 2 * density });
     pen.setLineDash([6 * density, 4 * density]);
-    pen.strokeRect(from.x - around, from.y - around, to.x - from.x + 2 * around, to.y - from.y + 2 * around);
+    pen.strokeRect(around.x, around.y, around.width, around.height);
     pen.setLineDash([]);
     return around;
   }

@@ -105,10 +105,7 @@ public final class PromptSheet {
             String name = ((object.id() > 0 ? object.id() + " " : "")
                             + Objects.requireNonNullElse(object.category(), ""))
                     .strip();
-            if (!name.isEmpty()) {
-                // Above its object, which may be smaller than its name.
-                names.put(new Box(box.left(), Math.max(0, box.top() - 2 * LETTERS), box.width(), 2 * LETTERS), name);
-            }
+            names.put(box, name);
         }
         graphics.dispose();
         lettering.labelApart(image, names);
