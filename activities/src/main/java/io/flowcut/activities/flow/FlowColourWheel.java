@@ -19,14 +19,12 @@ public final class FlowColourWheel {
 
     private static final float PI = (float) Math.PI;
     /** Colours around the wheel, red, green, blue in [0, 1] each. */
-    private final float[] wheel = makeWheel();
+    private static final float[] WHEEL = makeWheel();
+
+    private FlowColourWheel() {}
 
     /** Draws the field; vectors that are not finite are drawn as no motion and do not count for the longest. */
     public static RgbImage render(FlowField field) {
-        return new FlowColourWheel().draw(field);
-    }
-
-    private RgbImage draw(FlowField field) {
         float[] vectors = field.vectors();
         float scale = longest(vectors) + EPSILON;
         byte[] pixels = new byte[vectors.length / 2 * 3];
@@ -42,8 +40,8 @@ public final class FlowColourWheel {
         return new RgbImage(field.width(), field.height(), pixels);
     }
 
-    private void colour(float dx, float dy, byte[] pixels, int at) {
-        int columns = wheel.length / 3;
+    private static void colour(float dx, float dy, byte[] pixels, int at) {
+        int columns = WHEEL.length / 3;
         float length = (float) Math.sqrt(dx * dx + dy * dy);
         float angle = (float) Math.atan2(-dy, -dx) / PI;
         float position = (angle + 1) / 2 * (columns - 1);
@@ -51,7 +49,7 @@ public final class FlowColourWheel {
         int second = first + 1 == columns ? 0 : first + 1;
         float weight = position - first;
         for (int channel = 0; channel < 3; channel++) {
-            float hue = (1 - weight) * wheel[3 * first + channel] + weight * wheel[3 * second + channel];
+            float hue = (1 - weight) * WHEEL[3 * first + channel] + weight * WHEEL[3 * second + channel];
             float value = 1 - length * (1 - hue);
             pixels[at + channel] = (byte) (int) (255 * value);
         }

@@ -100,9 +100,7 @@ public final class Tiles {
     /** An object at an inner edge of a tile may go on beyond it. */
     private boolean holds(Box view, Box box) {
         int margin = (int) Math.ceil(EDGE * Math.max(view.width(), view.height()));
-        Box around = new Box(
-                        box.left() - margin, box.top() - margin, box.width() + 2 * margin, box.height() + 2 * margin)
-                .within(whole);
+        Box around = box.grown(margin, margin).within(whole);
         return around.within(view).equals(around);
     }
 

@@ -238,6 +238,6 @@ public final class View {
         Box region = layout.region();
         return region.area() == (long) layout.width() * layout.height()
                 ? mask
-                : Rle.encode(mask.decode().cut(new Box(region.left(), region.top(), region.width(), region.height())));
+                : Rle.encode(mask.decode().cut(region));
     }
 }

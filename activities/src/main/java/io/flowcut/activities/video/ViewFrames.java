@@ -2,7 +2,6 @@ package io.flowcut.activities.video;
 
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Inpainting;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
@@ -50,13 +49,8 @@ public final class ViewFrames implements FrameSource {
         View.Layout layout = view.layout();
         Box area = layout.region()
                 .scaled((double) frame.width() / layout.width(), (double) frame.height() / layout.height());
-        byte[] pixels =
-                new Box(area.left(), area.top(), area.width(), area.height()).cut(frame.pixels(), frame.width(), 3);
-        RgbImage part = new RgbImage(area.width(), area.height(), pixels);
         // The crop of a reduced frame may be a pixel off.
-        return area.width() == size.width() && area.height() == size.height()
-                ? part
-                : new RgbImage(size.width(), size.height(), PlaneFilter.pixels(part, size.width(), size.height()));
+        return frame.cut(area).resized(size.width(), size.height());
     }
 
     @Override

@@ -88,7 +88,7 @@ public final class Selection {
         Box region = image;
         Rle ignored = null;
         if (!(settings.region() + settings.ignore()).isEmpty()) {
-            BinaryMask wanted = pixels(size).cut(new Box(image.left(), image.top(), image.width(), image.height()));
+            BinaryMask wanted = pixels(size).cut(image);
             Box box = wanted.box()
                     .filter(some -> Math.min(some.width(), some.height()) >= FrameSize.SMALLEST)
                     .orElseThrow(() -> FlowCutException.badInput(
