@@ -76,8 +76,8 @@ public record Lettering(int height) {
      * @param objects the box of each with its name, which may be empty
      */
     public void labelApart(BufferedImage image, Map<Box, String> objects) {
-        Box whole = new Box(0, 0, image.getWidth(), image.getHeight());
         int margin = 2 * stroke();
+        Box inside = Box.between(0, margin, image.getWidth(), image.getHeight() - margin);
         List<Box> taken = new ArrayList<>();
         boolean oneName = objects.values().stream().distinct().count() == 1;
         objects.forEach((box, name) -> {
@@ -90,7 +90,7 @@ public record Lettering(int height) {
             for (Box place :
                     List.of(middle, middle.moved(0, -y), middle.moved(0, y), middle.moved(x, 0), middle.moved(-x, 0))) {
                 Box covered = place.grown(margin, margin);
-                if (place.within(whole).equals(place)
+                if (place.within(inside).equals(place)
                         && taken.stream().noneMatch(covered::meets)
                         && objects.keySet().stream()
                                 .allMatch(object -> object.within(covered).area() <= MOST_HIDDEN * object.area())) {

@@ -30,6 +30,15 @@ class ContactSheetTest {
         assertThat(letters(sheet(Map.of(cow, "cow")), cow)).isPositive();
     }
 
+    @Test
+    void aNameThatAllObjectsHaveIsWrittenOnce() throws IOException {
+        Box first = new Box(200, 360, 48, 32);
+        Box second = first.moved(600, 0);
+        BufferedImage sheet = sheet(Map.of(first, "zebrafish", second, "zebrafish"));
+        assertThat(new long[] {letters(sheet, first.grown(2)), letters(sheet, second.grown(2))})
+                .containsOnlyOnce(0);
+    }
+
     /** A black frame that is four times as large as its cell. */
     private static BufferedImage sheet(Map<Box, String> objects) throws IOException {
         ContactSheet sheet = new ContactSheet();
