@@ -104,6 +104,10 @@ final class AblateCommand extends BaseCommand {
         for (String name : names) {
             Path folder = out.toAbsolutePath().normalize().resolve(name);
             List<String> assignments = new ArrayList<>(List.of("storage.uri=" + folder.resolveSibling("artifacts")));
+            if (config.load(environment()).pipeline().plan().choosesForEachShot()) {
+                // Else the full variant of a fixed camera would have another method than the others.
+                assignments.add("fixed.camera=never");
+            }
             String setting = SETTINGS.getOrDefault(name, "");
             if (!setting.isEmpty()) {
                 assignments.add(setting);

@@ -60,6 +60,7 @@ final class JobObserver {
 
     private static final String LEG = "TrainLeg";
     private static final String OBJECTS = "FindObjects";
+    private static final String STAGE = "RunStage";
 
     private final WorkflowClient client;
     private final String id;
@@ -243,6 +244,10 @@ final class JobObserver {
     private long searched(RunningVideo video, Progress part) {
         WorkflowExecutionDescription described =
                 client.newUntypedWorkflowStub(video.workflowId()).describe();
+        if (part.frames() == 0) {
+            // Without a pass over the chunks, a proposer's stage is nearly all the work.
+            return heartbeat(described, STAGE, Long.class).orElse(0L);
+        }
         long frames = heartbeat(described, OBJECTS, Long.class).orElse(0L);
         return frames * (part.totalFrames() - part.frames()) / Math.max(1, 2 * part.totalFrames());
     }

@@ -45,6 +45,9 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
     private boolean replaced;
     private long frames;
 
+    /** The frames that are done where no pass counts them. */
+    private long searched;
+
     @Override
     public VideoResult labelVideo(VideoRequest request) {
         // The signal may have come before the workflow method began.
@@ -166,6 +169,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             state = refine(request, state, stubs);
         }
 
+        searched = frames;
         status.stage("matching");
         status.awaitRunning();
         MatchingResult matching = stubs.video().to("Match masks into tracks").matchMasks(all);
@@ -275,7 +279,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
     public Progress progress() {
         ChunkProgress done = progress;
         Progress all = done == null
-                ? status.progress(0, 0, 0, 0, frames)
+                ? status.progress(0, 0, (double) searched, searched, frames)
                 : status.progress(
                         done.stepsDone(), done.allSteps(), done.framesDone(), (long) done.framesDone(), frames);
         return all.with(gpu());
