@@ -46,7 +46,7 @@ public final class FlowCut {
         }
         NativeLibraries.skipBuildsForGpus();
         if (arguments.length > 2 && List.of("label", "predict").contains(arguments[0])) {
-            // The first step would wait for them, and a processor is free while the command is read.
+            // The first step would wait for them, and a core is free while the command is read.
             NativeLibraries.begin();
         }
         // The launcher looks, because Java's console tells whether the input is a terminal, not where errors go.

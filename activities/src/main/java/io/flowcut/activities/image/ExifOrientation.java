@@ -10,7 +10,7 @@ import javax.imageio.plugins.tiff.TIFFField;
 import javax.imageio.stream.ImageInputStream;
 import javax.imageio.stream.MemoryCacheImageInputStream;
 
-/** Reads how a camera was held from the EXIF data of a picture, which have the form of a TIFF file. */
+/** Reads how a camera was held from the EXIF data of an image, which have the form of a TIFF file. */
 final class ExifOrientation {
     private ExifOrientation() {}
 

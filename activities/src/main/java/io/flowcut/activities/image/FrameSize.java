@@ -2,7 +2,7 @@ package io.flowcut.activities.image;
 
 import io.flowcut.workflows.error.FlowCutException;
 
-/** Width and height of a picture in pixels. */
+/** Width and height of an image in pixels. */
 public record FrameSize(int width, int height) {
     public static final long MOST_PIXELS = 1L << 27;
     public static final int SMALLEST = 16;

@@ -11,19 +11,19 @@ import org.bytedeco.opencv.global.opencv_imgcodecs;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 
-/** Writes pictures as files. */
+/** Writes images as files. */
 public final class ImageEncoder {
     private static final int QUALITY = 75;
 
     private ImageEncoder() {}
 
-    /** A picture at a smaller size, for people to look at. */
+    /** An image at a smaller size, for people to look at. */
     public static byte[] jpeg(RgbImage picture, int width, int height) {
         return encode(
                 ".jpg", PlaneFilter.picture(picture, width, height), opencv_imgcodecs.IMWRITE_JPEG_QUALITY, QUALITY);
     }
 
-    /** A picture without loss, packed in little time. */
+    /** An image without loss, packed in little time. */
     public static byte[] png(RgbImage picture) {
         Mat same = PlaneFilter.picture(picture, picture.width(), picture.height());
         return encode(".png", same, opencv_imgcodecs.IMWRITE_PNG_COMPRESSION, 1);

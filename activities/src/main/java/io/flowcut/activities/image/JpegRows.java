@@ -10,12 +10,12 @@ import javax.imageio.stream.ImageInputStream;
 import javax.imageio.stream.MemoryCacheImageInputStream;
 
 /**
- * Finds how much of a JPEG picture is there whose file ends early. Decoders repeat the last colour in the missing rows and do not
- * tell. The data end where the picture changes when some more of them are taken away. The decoder of the JDK is asked, for that
+ * Finds how much of a JPEG image is there whose file ends early. Decoders repeat the last colour in the missing rows and do not
+ * tell. The data end where the image changes when some more of them are taken away. The decoder of the JDK is asked, for that
  * of OpenCV writes a complaint to the terminal.
  */
 final class JpegRows {
-    /** Bytes without which the last rows of a picture look different. */
+    /** Bytes without which the last rows of an image look different. */
     private static final int LAST_BYTES = 8;
 
     private JpegRows() {}
@@ -24,7 +24,7 @@ final class JpegRows {
      * The number of rows that are there, counted from the top.
      *
      * @param file name for messages
-     * @param content the file, without the mark that ends the picture
+     * @param content the file, without the mark that ends the image
      * @throws IOException when nothing can be decoded
      */
     static int count(String file, byte[] content, int height) throws IOException {

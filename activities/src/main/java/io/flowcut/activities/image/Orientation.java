@@ -1,7 +1,7 @@
 package io.flowcut.activities.image;
 
 /**
- * How a stored picture is laid to be seen upright: first mirrored left to right or not, then turned.
+ * How a stored image is laid to be seen upright: first mirrored left to right or not, then turned.
  *
  * @param quarterTurns clockwise turns by 90 degrees, 0 to 3
  */
@@ -48,7 +48,7 @@ public record Orientation(boolean mirrored, int quarterTurns) {
         return quarterTurns % 2 == 1;
     }
 
-    /** The picture as it is seen. */
+    /** The image as it is seen. */
     public RgbImage apply(RgbImage image) {
         FrameSize stored = new FrameSize(image.width(), image.height());
         FrameSize upright = stored.turned(this);

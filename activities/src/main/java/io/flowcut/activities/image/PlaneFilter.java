@@ -17,7 +17,7 @@ public final class PlaneFilter implements AutoCloseable {
     private final Mat source = new Mat();
     private final Mat target = new Mat();
 
-    /** A picture at a smaller size, 3 bytes a pixel; the caller closes it. */
+    /** An image at a smaller size, 3 bytes a pixel; the caller closes it. */
     public static Mat picture(RgbImage image, int width, int height) {
         Mat full = new Mat(image.height(), image.width(), opencv_core.CV_8UC3);
         full.data().put(image.pixels());
@@ -32,7 +32,7 @@ public final class PlaneFilter implements AutoCloseable {
         }
     }
 
-    /** The pixels of a picture at a smaller size, 3 bytes each. */
+    /** The pixels of an image at a smaller size, 3 bytes each. */
     public static byte[] pixels(RgbImage image, int width, int height) {
         byte[] pixels = new byte[3 * width * height];
         try (Mat picture = picture(image, width, height)) {
@@ -81,7 +81,7 @@ public final class PlaneFilter implements AutoCloseable {
     }
 
     /**
-     * How a picture differs from another one that is seen at other places.
+     * How an image differs from another one that is seen at other places.
      *
      * @param picture 3 bytes a pixel, as {@code other}
      * @param places x and y in {@code other} for each pixel; outside, its border pixels are repeated

@@ -5,7 +5,7 @@ import java.awt.image.BufferedImage;
 import java.awt.image.DataBufferInt;
 
 /**
- * A picture in memory.
+ * An image in memory.
  *
  * @param pixels red, green, blue bytes, rows from the top, no padding: {@code 3 * width * height} bytes
  */
@@ -17,7 +17,6 @@ public record RgbImage(int width, int height, byte[] pixels) {
         }
     }
 
-    /** The part inside a box. */
     public RgbImage cut(Box box) {
         return new RgbImage(box.width(), box.height(), box.cut(pixels, width, 3));
     }

@@ -6,7 +6,7 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.util.Optional;
 
 /**
- * Labels that were made before pictures and videos were mirrored, turned and lit as viewers show them belong to the frames
+ * Labels that were made before images and videos were mirrored, turned and lit as viewers show them belong to the frames
  * as they were read then. Such a video has another digest now; the old one tells its labels.
  */
 public final class EarlierReading {

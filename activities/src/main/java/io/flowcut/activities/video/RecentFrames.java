@@ -27,9 +27,8 @@ public final class RecentFrames {
     public RecentFrames(Function<VideoInfo, FrameSource> videos, long limit) {
         this.videos = videos;
         // Steps pass over a window of frames a few times and never return. Eviction by size would favour the frames
-        // that
-        // were read most often, which are the finished ones; so a frame expires once the limit has been decoded after
-        // it.
+        // that were read most often, which are the finished ones; so a frame expires once the limit has been decoded
+        // after it.
         images = Caffeine.newBuilder()
                 .ticker(decoded::get)
                 .expireAfterWrite(Duration.ofNanos(limit))

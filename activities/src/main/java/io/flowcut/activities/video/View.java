@@ -91,7 +91,6 @@ public final class View {
         return layout.region();
     }
 
-    /** The size of the whole frame. */
     public FrameSize frameSize() {
         return new FrameSize(layout.width(), layout.height());
     }

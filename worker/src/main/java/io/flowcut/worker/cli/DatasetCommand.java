@@ -25,7 +25,6 @@ import picocli.CommandLine.Parameters;
         description = "Assemble a training dataset from labels.",
         subcommands = DatasetCommand.Assemble.class)
 final class DatasetCommand extends BaseCommand {
-    /** {@code flowcut dataset assemble}. */
     @Command(
             name = "assemble",
             description = {

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Where an evaluation writes its figures at full double precision. */
+/** Where an evaluation writes its metrics at full double precision. */
 public final class MetricsOutput {
     private static final String STANDARD_OUTPUT = "-";
 
@@ -20,7 +20,7 @@ public final class MetricsOutput {
                             + " line of JSON.")
     private Optional<String> target = Optional.empty();
 
-    /** Writes a value, where it is asked for; a figure of no object is null. */
+    /** Writes a value, where it is asked for; a metric of no object is null. */
     void write(Object value, Terminal terminal) {
         if (target.isEmpty()) {
             return;

@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
         description = "Send runs to an MLflow server that does not have them yet.",
         subcommands = TrackingCommand.Push.class)
 final class TrackingCommand extends BaseCommand {
-    /** {@code flowcut tracking push}. */
     @Command(
             name = "push",
             description = {

@@ -12,7 +12,6 @@ public record LogConfig(
         String format) {
     public static final LogConfig DEFAULT = new LogConfig("text");
 
-    /** Whether the log is JSON lines. */
     public boolean json() {
         return format.equals("json");
     }

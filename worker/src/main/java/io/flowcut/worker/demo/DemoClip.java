@@ -62,7 +62,6 @@ public final class DemoClip {
     /**
      * One frame of the demo clip with its truth.
      *
-     * @param image the picture
      * @param labels per pixel, rows from the top: 0 background, k the visible part of object k
      */
     public record Frame(RgbImage image, byte[] labels) {
@@ -164,7 +163,6 @@ public final class DemoClip {
         return share;
     }
 
-    /** What the clip was made from. */
     public Options options() {
         return options;
     }

@@ -1,6 +1,6 @@
 package io.flowcut.worker.demo;
 
-/** A colour picture of floating-point values, 0 to 255, that can be sampled between pixels. */
+/** A colour image of floating-point values, 0 to 255, that can be sampled between pixels. */
 final class Picture {
     final int width;
     final int height;
@@ -21,7 +21,7 @@ final class Picture {
         }
     }
 
-    /** Bilinear sample at (x, y), pixel centres at whole numbers; outside, the picture is mirrored. */
+    /** Bilinear sample at (x, y), pixel centres at whole numbers; outside, the image is mirrored. */
     void sample(double x, double y, float[] colour) {
         int left = (int) Math.floor(x);
         int top = (int) Math.floor(y);

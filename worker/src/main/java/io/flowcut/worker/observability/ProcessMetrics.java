@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.bytedeco.javacpp.Pointer;
 
-/** Memory, processors, threads and disks of this process, read when somebody asks. */
+/** Memory, cores, threads and disks of this process, read when somebody asks. */
 final class ProcessMetrics implements AutoCloseable {
     private final JvmGcMetrics collections = new JvmGcMetrics();
 
@@ -42,7 +42,6 @@ final class ProcessMetrics implements AutoCloseable {
         Gauge.builder(metric.meterName(), bytes).tag("kind", kind).register(registry);
     }
 
-    /** Shows what is free on the disk of a folder. */
     static void disk(MeterRegistry registry, Path folder) {
         Gauge.builder(Metric.DISK_FREE.meterName(), () -> free(folder))
                 .tag("path", folder.toString())

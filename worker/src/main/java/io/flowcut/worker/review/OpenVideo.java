@@ -48,7 +48,6 @@ record OpenVideo(
                 Suspects.of(Suspects.Scene.of(result), tracks, checked.complete()));
     }
 
-    /** Begins to edit it as it is. */
     TrackEdits edits() {
         return edits(checked);
     }

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 
 /** Notices when somebody else changes the labels or the corrections of an output folder, from this machine or another. Not thread-safe. */
 final class Stamps {
-    /** What is watched. */
     enum Part {
         ANNOTATIONS(OutputNames.ANNOTATIONS),
         SUMMARY(OutputNames.SUMMARY),

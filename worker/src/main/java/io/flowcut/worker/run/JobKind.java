@@ -19,7 +19,6 @@ enum JobKind {
         this.request = request;
     }
 
-    /** The kind of a job whose workflow has this type. */
     static JobKind of(String workflowType) {
         return Arrays.stream(values())
                 .filter(kind -> workflowType.equals(kind.command) || workflowType.equals(kind.request))
@@ -32,7 +31,6 @@ enum JobKind {
         return workflowType.equals(request);
     }
 
-    /** The types of all jobs. */
     static List<String> workflowTypes() {
         return Arrays.stream(values())
                 .flatMap(kind -> Stream.of(kind.command, kind.request))

@@ -172,7 +172,6 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Lab
         }
     }
 
-    /** A job that the service has. */
     public record Submitted(String id, int videos, Jobs.Submitted state) {}
 
     /**

@@ -74,12 +74,10 @@ public final class FlowCutWorker implements AutoCloseable {
         workers.addTo(factory, config, queues, version, steps);
     }
 
-    /** Begins to poll. */
     public void start() {
         factory.start();
     }
 
-    /** The workers by their queues. */
     QueueWorkers workers() {
         return workers;
     }

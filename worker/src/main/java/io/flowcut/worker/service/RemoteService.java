@@ -96,7 +96,6 @@ public final class RemoteService implements TemporalService {
         }
     }
 
-    /** How the service is reached. */
     public TemporalConnection connection() {
         return connection;
     }

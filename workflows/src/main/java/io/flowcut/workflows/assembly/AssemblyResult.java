@@ -79,7 +79,6 @@ public record AssemblyResult(
             this(gap, score, area, iou, empty, duplicates, surplus, 0, LeftOut.DEFAULT);
         }
 
-        /** Both together. */
         public Dropped plus(Dropped other) {
             return new Dropped(
                     gap + other.gap,
@@ -115,7 +114,6 @@ public record AssemblyResult(
             this(score, area, outside, repeated, duplicates, surplus, 0);
         }
 
-        /** Both together. */
         public LeftOut plus(LeftOut other) {
             return new LeftOut(
                     score + other.score,

@@ -32,7 +32,6 @@ public record ChunkConfig(
         implements Strict {
     public static final ChunkConfig DEFAULT = new ChunkConfig(16, 3, 30, 0);
 
-    /** Chunks of a video of so many frames. */
     public int chunks(int videoFrames) {
         return (videoFrames + frames - 1) / frames;
     }

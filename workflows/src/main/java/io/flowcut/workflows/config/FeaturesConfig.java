@@ -46,7 +46,6 @@ public record FeaturesConfig(
         return size.equals(AUTO);
     }
 
-    /** The size with auto resolved. */
     public String effectiveSize() {
         return sizeIsAuto() ? "480x480" : size;
     }

@@ -139,7 +139,6 @@ public record Plan(PipelineConfig config) {
         return samTracks() ? config.outline().stretches(config.chunk(), frames) : config.chunk();
     }
 
-    /** The steps of a video. */
     public List<Step> steps() {
         return Stream.of(Step.values())
                 .filter(step -> switch (step) {

@@ -46,7 +46,6 @@ public record DatasetRequest(
                 name, otherManifest, count, settings, output, searchAttributes, resumeFrom, newerVideos);
     }
 
-    /** The same request, to go on from a checkpoint. */
     public DatasetRequest resumingFrom(DatasetCheckpoint checkpoint, boolean newerOutcomes) {
         return new DatasetRequest(
                 name,

@@ -39,7 +39,6 @@ public record DatasetResult(
         classes = classes == null ? Optional.empty() : classes;
     }
 
-    /** The same after one more step. */
     public DatasetResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();
         return new DatasetResult(

@@ -57,7 +57,7 @@ public enum ErrorType {
                 .toList();
     }
 
-    /** The Temporal failure for an exception of this type; non-retryable when {@link #retryable()} is false. */
+    /** The Temporal failure for an exception in its first attempt. */
     public static ApplicationFailure toFailure(FlowCutException exception) {
         return toFailure(exception, 1);
     }

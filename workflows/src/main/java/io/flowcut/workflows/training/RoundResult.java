@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param early whether it ended before its last step, for validation did not get better
  * @param setbacks how often the loss was not finite
  * @param model its best model
- * @param last figures of the last validation
+ * @param last metrics of the last validation
  * @param curve the last checkpoint, which leads to the curve of the losses
  * @param report the last step
  * @param counts whether it is better than every round before

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param checkpoint what the next step starts from; empty at the beginning
  * @param rateScale factor of the learning rate, halved each time that the loss was not finite
  * @param setbacks how often that happened
- * @param last figures of the last validation
+ * @param last metrics of the last validation
  * @param best the best model so far
  * @param stale validations since the best one
  * @param report the last step
@@ -58,7 +58,7 @@ public record RoundState(
                 round, startedMillis, step, checkpoint, rateScale / 2, setbacks + 1, last, best, stale, report);
     }
 
-    /** The same with a model that was validated, or kept without figures. */
+    /** The same with a model that was validated, or kept without metrics. */
     RoundState judged(TrainedModel model) {
         boolean better = model.betterThan(best);
         return new RoundState(

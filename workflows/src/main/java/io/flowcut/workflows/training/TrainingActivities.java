@@ -11,7 +11,6 @@ import java.util.Optional;
 /** The steps of a training. */
 @ActivityInterface
 public interface TrainingActivities {
-    /** Where a dataset lies. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record DataRequest(String dataset, TrainingConfig config) {}
 
@@ -89,7 +88,7 @@ public interface TrainingActivities {
     @ActivityMethod
     LegResult trainLeg(LegRequest request);
 
-    /** Figures of a model; those of one that was judged before come from the store. */
+    /** Metrics of a model; those of one that was judged before come from the store. */
     @ActivityMethod
     Validation validateModel(ValidationRequest request);
 

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
  * @param name name of the dataset
  * @param segments segments to train on, at least 1
  * @param validationSegments segments that are kept for validation
- * @param validationDigest SHA-256 over what is kept for validation; figures on the same one can be compared
+ * @param validationDigest SHA-256 over what is kept for validation; metrics on the same one can be compared
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record TrainingData(

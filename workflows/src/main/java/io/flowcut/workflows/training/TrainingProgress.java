@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param steps steps of a round
  * @param report the last of these steps with its losses
  * @param setbacks how often the loss of the round was not finite
- * @param last figures of the last validation
- * @param best the best figures of the round
+ * @param last metrics of the last validation
+ * @param best the best metrics of the round
  * @param runUrl page of the run on the tracking server
  */
 @JsonIgnoreProperties(ignoreUnknown = true)

@@ -25,7 +25,6 @@ public record TrainingRequest(
         boolean searchAttributes,
         Optional<TrainingState> resumeFrom) {
 
-    /** The same, to go on from there. */
     TrainingRequest resumingFrom(TrainingState state) {
         return new TrainingRequest(name, dataset, output, config, registerAs, searchAttributes, Optional.of(state));
     }

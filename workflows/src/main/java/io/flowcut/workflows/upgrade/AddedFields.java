@@ -16,7 +16,6 @@ public final class AddedFields {
 
     private AddedFields() {}
 
-    /** Whether a field with this value is left out. */
     public static boolean leftOut(RecordComponent field, @Nullable Object value) {
         return field.isAnnotationPresent(Added.class) && isDefault(value);
     }
@@ -34,7 +33,6 @@ public final class AddedFields {
                 || (value instanceof Collection<?> all && all.stream().anyMatch(AddedFields::inUse));
     }
 
-    /** The value of any field of a record. */
     public static Object value(RecordComponent field, Record record) {
         try {
             return field.getAccessor().invoke(record);

@@ -10,7 +10,7 @@ public interface FrameMethod extends AutoCloseable {
         return 1;
     }
 
-    /** Whether several work well on threads of their own. Not so where one takes all processors, or the device, by itself. */
+    /** Whether several work well on threads of their own. Not so where one takes all cores, or the device, by itself. */
     default boolean sideBySide() {
         return false;
     }

@@ -23,7 +23,7 @@ public interface FrameStep<I> extends AutoCloseable {
         return 1;
     }
 
-    /** Whether several batches may be computed at a time. Not so where one takes the device, or all processors. */
+    /** Whether several batches may be computed at a time. Not so where one takes the device, or all cores. */
     default boolean sideBySide() {
         return true;
     }

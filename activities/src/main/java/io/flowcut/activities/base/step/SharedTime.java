@@ -15,7 +15,6 @@ public final class SharedTime {
 
     private SharedTime() {}
 
-    /** A step that begins now. */
     public synchronized Share begin() {
         proceed();
         steps++;

@@ -2,7 +2,6 @@ package io.flowcut.activities.base.step;
 
 /** Ends a step that shall not go on. */
 public final class StepStoppedException extends RuntimeException {
-    /** Why a step stops. */
     public enum Reason {
         /** Nobody wants the result any more: what is half done goes away. */
         CANCELLED,

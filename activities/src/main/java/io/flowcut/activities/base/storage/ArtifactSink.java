@@ -48,7 +48,6 @@ public final class ArtifactSink implements AutoCloseable {
         };
     }
 
-    /** Appends an array. */
     public void write(byte[] bytes) {
         write(bytes, 0, bytes.length);
     }

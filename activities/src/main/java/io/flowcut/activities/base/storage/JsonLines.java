@@ -89,7 +89,6 @@ public final class JsonLines implements AutoCloseable {
         }
     }
 
-    /** Reads all objects of an artifact. */
     public static <T> List<T> read(ArtifactStore store, ArtifactRef lines, Class<T> type) {
         List<T> all = new ArrayList<>();
         try (Reader<T> reader = open(store, lines, type)) {
@@ -98,7 +97,6 @@ public final class JsonLines implements AutoCloseable {
         return all;
     }
 
-    /** The objects of an artifact. */
     public static final class Reader<T> implements Iterator<T>, AutoCloseable {
         private final String name;
         private final MappingIterator<T> objects;

@@ -10,7 +10,6 @@ import java.util.Optional;
  * cannot be read or written.
  */
 public interface RecordStore {
-    /** Whether there is something under the key. */
     boolean has(String key);
 
     /** Opens what is under the key; it can be read to its end even when it is removed meanwhile. */

@@ -40,7 +40,6 @@ final class S3Parts {
      */
     record Part(String upload, int number, long from, long size) {}
 
-    /** Brings a part to S3. */
     @FunctionalInterface
     interface Sender {
         /** Returns the part's ETag. */

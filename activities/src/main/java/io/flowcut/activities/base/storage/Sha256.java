@@ -36,7 +36,6 @@ public final class Sha256 {
         return DIGITS.matcher(text).matches();
     }
 
-    /** The digest of some bytes. */
     public static String of(byte[] bytes) {
         return new Sha256().bytes(bytes).hex();
     }
@@ -50,7 +49,6 @@ public final class Sha256 {
         return new Sha256().file(file, bytes -> {}).hex();
     }
 
-    /** Adds bytes as they are. */
     public Sha256 bytes(byte[] content) {
         digest.update(content);
         return this;

@@ -38,7 +38,6 @@ public final class DecodedFrame implements AutoCloseable {
         return copy;
     }
 
-    /** The size of the frame that a decoder holds. */
     public static long bytes(VideoDecoder decoder) {
         AVFrame frame = decoder.frame();
         return avutil.av_image_get_buffer_size(frame.format(), frame.width(), frame.height(), 1);

@@ -23,9 +23,9 @@ import java.util.function.Predicate;
  */
 public record FolderListing(
         List<String> pictures, List<String> videos, List<String> folders, List<String> others, boolean outputs) {
-    /** Files with one unusual ending that are looked into; where none of so many is a picture or video, no other is. */
+    /** Files with one unusual ending that are looked into; where none of so many is an image or video, no other is. */
     private static final int LOOKED_INTO = 100;
-    /** Small copies of pictures and videos that cameras keep beside them. */
+    /** Small copies of images and videos that cameras keep beside them. */
     private static final Set<String> PREVIEWS = Set.of("thm", "lrv", "lrf");
 
     public static FolderListing of(FileSystem files, Location folder) {
@@ -69,12 +69,12 @@ public record FolderListing(
         return names.size() > most ? first + " and " + (names.size() - most) + " more" : first;
     }
 
-    /** The frames of a folder that is one video: its JPEG and PNG files, or else all other pictures. */
+    /** The frames of a folder that is one video: its JPEG and PNG files, or else all other images. */
     public List<String> frames(FileSystem files, Location folder) {
         return pictures.isEmpty() ? byContent(files, folder).pictures() : pictures;
     }
 
-    /** Files that their content says to be pictures or videos, and those that are neither. */
+    /** Files that their content says to be images or videos, and those that are neither. */
     record ByContent(List<String> pictures, List<String> videos, List<String> rest) {}
 
     /** Looks into the files whose endings do not say what they are. */

@@ -33,7 +33,7 @@ enum InputKind {
         return OTHER;
     }
 
-    /** The kind of a file: by its ending, else by its content; OTHER when it is neither picture nor video nor manifest. */
+    /** The kind of a file: by its ending, else by its content; OTHER when it is neither image nor video nor manifest. */
     static InputKind of(FileSystem files, Location file) {
         InputKind kind = of(file.name());
         return kind == OTHER ? FileContent.kind(files, file) : kind;

@@ -55,7 +55,6 @@ public final class Bars {
         columnDetail = new double[width];
     }
 
-    /** Takes the next frame. */
     public void add(Grey frame) {
         int bar = Math.min(
                 Math.min(frame.at(0, 0), frame.at(width, 0)), Math.min(frame.at(0, height), frame.at(width, height)));
@@ -79,7 +78,7 @@ public final class Bars {
     public Optional<Box> finish() {
         Box all = new Box(0, 0, width, height);
         // With bars on all sides, the edge of one pair may be long enough only when the other pair is gone.
-        Box image = crop(crop(crop(all, true), false), true);
+        Box image = crop(crop(crop(all, /* rows= */ true), /* rows= */ false), /* rows= */ true);
         if (image.equals(all)) {
             int top = blurred(rowDetail);
             int left = top > 0 ? 0 : blurred(columnDetail);
