@@ -39,9 +39,7 @@ public final class WorkflowIds {
      */
     public static String assembly(AssemblyRequest request) {
         StringBuilder content = new StringBuilder();
-        for (String labels : request.labels()) {
-            add(content, "labels", labels);
-        }
+        request.labels().forEach(labels -> add(content, "labels", labels));
         add(content, "output", request.output());
         addRecord(content, "config", request.config());
         return id("flowcut-assembly-", request.name(), content);
@@ -80,7 +78,6 @@ public final class WorkflowIds {
                 + digest.substring(0, DIGEST_DIGITS);
     }
 
-    /** Id of the workflow of one of a dataset's videos. */
     public static String video(String datasetWorkflowId, String videoId) {
         return datasetWorkflowId + "/" + videoId;
     }
@@ -103,12 +100,7 @@ public final class WorkflowIds {
     /** The length in front keeps two fields apart whatever they hold. */
     private static void add(StringBuilder content, String key, Object value) {
         String text = String.valueOf(value);
-        content.append(key)
-                .append('=')
-                .append(text.length())
-                .append(':')
-                .append(text)
-                .append('\n');
+        content.append(key + "=" + text.length() + ":" + text + "\n");
     }
 
     private static String sha256(String text) {

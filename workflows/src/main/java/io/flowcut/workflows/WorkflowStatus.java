@@ -63,7 +63,8 @@ public final class WorkflowStatus {
         }
         showState();
         CancellationScope.current().getCancellationRequest().thenApply(reason -> {
-            state("cancelling");
+            state = "cancelling";
+            showState();
             return reason;
         });
     }
@@ -86,7 +87,8 @@ public final class WorkflowStatus {
 
     /** Ends in the given state, {@code done} or {@code failed}. */
     public void end(String last) {
-        state(last);
+        state = last;
+        showState();
     }
 
     public void pause() {
@@ -161,11 +163,6 @@ public final class WorkflowStatus {
 
     private String state() {
         return paused && state.equals(RUNNING) ? "paused" : state;
-    }
-
-    private void state(String name) {
-        state = name;
-        showState();
     }
 
     private void showState() {

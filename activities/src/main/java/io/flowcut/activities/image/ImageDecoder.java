@@ -20,7 +20,7 @@ import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.Size;
 
 /**
- * Decodes pictures by OpenCV into 8-bit red, green, blue: grey is repeated, palettes and CMYK are converted, more bits reduced
+ * Decodes images by OpenCV into 8-bit red, green, blue: grey is repeated, palettes and CMYK are converted, more bits reduced
  * to 8, alpha dropped. A JPEG or PNG file without the mark at its end is read whole, as viewers do.
  */
 public final class ImageDecoder {
@@ -28,10 +28,10 @@ public final class ImageDecoder {
     private static final int ALL_LEVELS = opencv_imgcodecs.IMREAD_ANYDEPTH | opencv_imgcodecs.IMREAD_ANYCOLOR;
     private static final int AS_STORED = opencv_imgcodecs.IMREAD_IGNORE_ORIENTATION;
 
-    /** Rows of a JPEG picture that may be missing: the last blocks, whose colours are blended with the row above. */
+    /** Rows of a JPEG image that may be missing: the last blocks, whose colours are blended with the row above. */
     private static final int LAST_ROWS = 18;
 
-    /** Part of the rows of a large picture that may be missing. */
+    /** Part of the rows of a large image that may be missing. */
     private static final double LAST_PART = 1 / 16.0;
 
     /** @throws FlowCutException of type NativeLibrary when OpenCV does not load on this machine */
@@ -40,7 +40,7 @@ public final class ImageDecoder {
     }
 
     /**
-     * What a picture is like.
+     * What an image is like.
      *
      * @param stored size without its orientation
      * @param orientation how viewers show it
@@ -49,26 +49,26 @@ public final class ImageDecoder {
     public record Seen(FrameSize stored, Orientation orientation, boolean usual) {}
 
     /**
-     * Looks at a picture: of JPEG and PNG at the structure alone, which takes no time.
+     * Looks at an image: of JPEG and PNG at the structure alone, which takes no time.
      *
      * @param file name for messages
      * @param content the whole file
-     * @param levels learns the levels of a picture with more than 8 bits, unless it knows that they need no spreading
-     * @throws FlowCutException of type BadInput when the picture is damaged
+     * @param levels learns the levels of an image with more than 8 bits, unless it knows that they need no spreading
+     * @throws FlowCutException of type BadInput when the image is damaged
      */
     public Seen look(String file, byte[] content, LevelRange levels) {
         Optional<ImageHeader> header = ImageHeader.of(file, content);
         if (header.isPresent() && header.get().complete() && !(header.get().deep() && levels.isWanted())) {
-            return new Seen(header.get().size(), header.get().orientation(), true);
+            return new Seen(header.get().size(), header.get().orientation(), /* usual= */ true);
         }
         if (header.isPresent() && !header.get().complete()) {
             checkWhole(file, content, header.get().size());
         }
-        try (Mat picture = read(file, content, ALL_LEVELS)) {
-            levels.add(picture);
-            FrameSize size = new FrameSize(picture.cols(), picture.rows());
-            return header.map(known -> new Seen(known.size(), known.orientation(), true))
-                    .orElse(new Seen(size, Orientation.AS_STORED, false));
+        try (Mat image = read(file, content, ALL_LEVELS)) {
+            levels.add(image);
+            FrameSize size = new FrameSize(image.cols(), image.rows());
+            return header.map(known -> new Seen(known.size(), known.orientation(), /* usual= */ true))
+                    .orElse(new Seen(size, Orientation.AS_STORED, /* usual= */ false));
         }
     }
 
@@ -88,31 +88,30 @@ public final class ImageDecoder {
     }
 
     /**
-     * Decodes a picture.
+     * Decodes an image.
      *
      * @param file name for messages
      * @param content the whole file
-     * @param reading how the pictures of this video are read
-     * @param longest a picture with a longer side is reduced to that
-     * @throws FlowCutException of type BadInput when the picture is damaged
+     * @param reading how the images of this video are read
+     * @param longest an image with a longer side is reduced to that
+     * @throws FlowCutException of type BadInput when the image is damaged
      */
     public RgbImage decode(String file, byte[] content, ImageReading reading, int longest) {
         int orientation = reading.upright() ? 0 : AS_STORED;
         if (!reading.spreads()) {
-            try (Mat picture = read(file, content, COLOUR | orientation)) {
-                return image(picture, longest);
+            try (Mat image = read(file, content, COLOUR | orientation)) {
+                return reduced(image, longest);
             }
         }
-        try (Mat picture = read(file, content, ALL_LEVELS | orientation);
+        try (Mat image = read(file, content, ALL_LEVELS | orientation);
                 Mat colour = new Mat()) {
-            if (picture.depth() != opencv_core.CV_8U) {
+            if (image.depth() != opencv_core.CV_8U) {
                 double scale = 255 / (reading.white() - reading.black());
-                picture.convertTo(picture, opencv_core.CV_8U, scale, -reading.black() * scale);
+                image.convertTo(image, opencv_core.CV_8U, scale, -reading.black() * scale);
             }
-            boolean grey = picture.channels() == 1;
-            opencv_imgproc.cvtColor(
-                    picture, colour, grey ? opencv_imgproc.COLOR_GRAY2RGB : opencv_imgproc.COLOR_BGR2RGB);
-            return image(colour, longest);
+            boolean grey = image.channels() == 1;
+            opencv_imgproc.cvtColor(image, colour, grey ? opencv_imgproc.COLOR_GRAY2RGB : opencv_imgproc.COLOR_BGR2RGB);
+            return reduced(colour, longest);
         }
     }
 
@@ -120,19 +119,19 @@ public final class ImageDecoder {
      * The pixels, as stored, that are more than half as opaque as the most opaque one.
      *
      * @return empty where that tells no pixels apart, as without an alpha channel
-     * @throws FlowCutException of type BadInput when the picture is damaged
+     * @throws FlowCutException of type BadInput when the image is damaged
      */
     public Optional<BinaryMask> opaque(String file, byte[] content) {
-        try (Mat picture = read(file, content, opencv_imgcodecs.IMREAD_UNCHANGED);
+        try (Mat image = read(file, content, opencv_imgcodecs.IMREAD_UNCHANGED);
                 Mat alpha = new Mat()) {
-            int width = picture.cols();
-            int height = picture.rows();
+            int width = image.cols();
+            int height = image.rows();
             int[] levels = new int[width * height];
-            if (picture.channels() % 2 == 0) {
-                opencv_core.extractChannel(picture, alpha, picture.channels() - 1);
+            if (image.channels() % 2 == 0) {
+                opencv_core.extractChannel(image, alpha, image.channels() - 1);
                 alpha.convertTo(alpha, opencv_core.CV_32S);
                 new IntPointer(alpha.data()).get(levels);
-            } else if (picture.channels() == 1 && ImageHeader.isPng(content)) {
+            } else if (image.channels() == 1 && ImageHeader.isPng(content)) {
                 // OpenCV does not see that a PNG file declares one level of grey transparent.
                 ImageIO.read(new MemoryCacheImageInputStream(
                                 new ByteArrayInputStream(ImageHeader.withEnd(file, content))))
@@ -165,19 +164,15 @@ public final class ImageDecoder {
         }
     }
 
-    private static RgbImage image(Mat picture, int longest) {
-        FrameSize size = new FrameSize(picture.cols(), picture.rows()).within(longest);
-        if (size.width() != picture.cols()) {
+    private static RgbImage reduced(Mat image, int longest) {
+        FrameSize size = new FrameSize(image.cols(), image.rows()).within(longest);
+        if (size.width() != image.cols()) {
             try (Size target = new Size(size.width(), size.height())) {
-                opencv_imgproc.resize(picture, picture, target, 0, 0, opencv_imgproc.INTER_AREA);
+                opencv_imgproc.resize(image, image, target, 0, 0, opencv_imgproc.INTER_AREA);
             }
         }
-        return new RgbImage(size.width(), size.height(), bytes(picture));
-    }
-
-    private static byte[] bytes(Mat picture) {
-        byte[] pixels = new byte[3 * picture.cols() * picture.rows()];
-        picture.data().get(pixels);
-        return pixels;
+        byte[] pixels = new byte[3 * image.cols() * image.rows()];
+        image.data().get(pixels);
+        return new RgbImage(size.width(), size.height(), pixels);
     }
 }

@@ -1,6 +1,8 @@
 package io.flowcut.activities.image;
 
 import io.flowcut.workflows.error.FlowCutException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * not have the checksum they say, is refused here, since decoders fill the missing part with grey and go on.
  *
  * @param size as stored
- * @param orientation how viewers show the picture
+ * @param orientation how viewers show the image
  * @param deep whether it has 16 bits a channel
  * @param end where the mark at the end stands, or has to stand
  * @param complete whether the mark is there; without it the last data may be missing as well
@@ -28,11 +30,11 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
     private static final byte[] PNG_END = {0, 0, 0, 0, 'I', 'E', 'N', 'D', (byte) 0xae, 0x42, 0x60, (byte) 0x82};
 
     /**
-     * Reads the structure of a picture.
+     * Reads the structure of an image.
      *
      * @param file name for messages
      * @param content the whole file
-     * @return empty when the picture is neither JPEG nor PNG
+     * @return empty when the image is neither JPEG nor PNG
      * @throws FlowCutException of type BadInput when the file is empty, or ends early
      */
     static Optional<ImageHeader> of(String file, byte[] content) {
@@ -66,16 +68,13 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
     }
 
     private static boolean startsWith(byte[] content, int at, byte[] start) {
-        for (int i = 0; i < start.length; i++) {
-            if (at + i >= content.length || content[at + i] != start[i]) {
-                return false;
-            }
-        }
-        return true;
+        return at + start.length <= content.length
+                && Arrays.equals(content, at, at + start.length, start, 0, start.length);
     }
 
     /** ISO/IEC 15948: chunks of length, type, data, CRC from IHDR to IEND. */
     private static ImageHeader png(String file, byte[] content) {
+        ByteBuffer numbers = ByteBuffer.wrap(content);
         CRC32 crc = new CRC32();
         @Nullable FrameSize size = null;
         Orientation orientation = Orientation.AS_STORED;
@@ -83,33 +82,33 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
         boolean data = false;
         int at = PNG_SIGNATURE.length;
         while (at <= content.length - 12) {
-            int length = int32(content, at);
-            int type = int32(content, at + 4);
+            int length = numbers.getInt(at);
+            String type = new String(content, at + 4, 4, StandardCharsets.US_ASCII);
             if (length < 0 || length > content.length - at - 12) {
                 throw truncated(file);
             }
             crc.reset();
             crc.update(content, at + 4, length + 4);
-            if ((int) crc.getValue() != int32(content, at + 8 + length)) {
+            if ((int) crc.getValue() != numbers.getInt(at + 8 + length)) {
                 throw FlowCutException.badInput(file, "the PNG image is damaged (checksum)");
             }
-            if (type == chunk("IHDR") && length == 13) {
-                size = new FrameSize(int32(content, at + 8), int32(content, at + 12));
+            if (type.equals("IHDR") && length == 13) {
+                size = new FrameSize(numbers.getInt(at + 8), numbers.getInt(at + 12));
                 deep = content[at + 16] == 16;
             }
-            if (type == chunk("eXIf")) {
+            if (type.equals("eXIf")) {
                 orientation = ExifOrientation.of(content, at + 8, length);
             }
-            data |= type == chunk("IDAT") && length > 0;
-            if (type == chunk("IEND")) {
-                return checked(file, data ? size : null, orientation, deep, at, true);
+            data |= type.equals("IDAT") && length > 0;
+            if (type.equals("IEND")) {
+                return checked(file, data ? size : null, orientation, deep, at, /* complete= */ true);
             }
             at += length + 12;
         }
         if (!data) {
             throw truncated(file);
         }
-        return checked(file, size, orientation, deep, at, false);
+        return checked(file, size, orientation, deep, at, /* complete= */ false);
     }
 
     /** ITU T.81 annex B: marker segments from SOI to EOI; entropy-coded data follow each SOS. */
@@ -125,11 +124,11 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
                 if (!scan) {
                     throw truncated(file);
                 }
-                return checked(file, size, orientation, false, content.length, false);
+                return checked(file, size, orientation, /* deep= */ false, content.length, /* complete= */ false);
             }
             int marker = unsigned(content, at++);
             if (marker == EOI) {
-                return checked(file, scan ? size : null, orientation, false, at, true);
+                return checked(file, scan ? size : null, orientation, /* deep= */ false, at, /* complete= */ true);
             }
             if (isStandalone(marker)) {
                 continue;
@@ -189,17 +188,6 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
 
     private static FlowCutException truncated(String file) {
         return FlowCutException.badInput(file, "the image is truncated");
-    }
-
-    private static int chunk(String type) {
-        return type.charAt(0) << 24 | type.charAt(1) << 16 | type.charAt(2) << 8 | type.charAt(3);
-    }
-
-    private static int int32(byte[] content, int at) {
-        return unsigned(content, at) << 24
-                | unsigned(content, at + 1) << 16
-                | unsigned(content, at + 2) << 8
-                | unsigned(content, at + 3);
     }
 
     private static int unsigned(byte[] content, int at) {

@@ -8,7 +8,7 @@ import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.Size;
 
 /**
- * Finds the levels that pictures with more than 8 bits use. A thermal camera uses a hundredth of them, of which 8 bits would keep
+ * Finds the levels that images with more than 8 bits use. A thermal camera uses a hundredth of them, of which 8 bits would keep
  * two or three. Levels are found for a whole video, since frames that are lit one by one flicker.
  */
 public final class LevelRange {
@@ -16,14 +16,14 @@ public final class LevelRange {
     private static final double NARROW = 65536 / 4.0;
     /** Part of the pixels at either end that do not count, such as broken ones. */
     private static final double OUTLIERS = 0.001;
-    /** Of a larger picture some pixels are looked at. */
+    /** Of a larger image some pixels are looked at. */
     private static final int LONGEST = 1024;
 
     private double black = Double.POSITIVE_INFINITY;
     private double white = Double.NEGATIVE_INFINITY;
     private boolean wide;
 
-    /** Whether more pictures could change what is known. */
+    /** Whether more images could change what is known. */
     boolean isWanted() {
         return !wide;
     }
@@ -33,13 +33,13 @@ public final class LevelRange {
         return !wide && black <= white;
     }
 
-    /** Adds a picture; one of 8 bits says nothing. */
-    void add(Mat picture) {
-        if (wide || picture.depth() == opencv_core.CV_8U) {
+    /** Adds an image; one of 8 bits says nothing. */
+    void add(Mat image) {
+        if (wide || image.depth() == opencv_core.CV_8U) {
             return;
         }
-        boolean integer = picture.depth() == opencv_core.CV_16U;
-        float[] values = values(picture, integer);
+        boolean integer = image.depth() == opencv_core.CV_16U;
+        float[] values = values(image, integer);
         if (values.length > 0) {
             int outliers = (int) (OUTLIERS * values.length);
             black = Math.min(black, values[outliers]);
@@ -49,11 +49,11 @@ public final class LevelRange {
     }
 
     /** Sorted. The least and the greatest number of 16 bits stand for no data: borders, dead pixels, lettering. */
-    private static float[] values(Mat picture, boolean integer) {
-        FrameSize size = new FrameSize(picture.cols(), picture.rows()).within(LONGEST);
+    private static float[] values(Mat image, boolean integer) {
+        FrameSize size = new FrameSize(image.cols(), image.rows()).within(LONGEST);
         try (Mat some = new Mat();
                 Size target = new Size(size.width(), size.height())) {
-            opencv_imgproc.resize(picture, some, target, 0, 0, opencv_imgproc.INTER_NEAREST);
+            opencv_imgproc.resize(image, some, target, 0, 0, opencv_imgproc.INTER_NEAREST);
             some.convertTo(some, opencv_core.CV_32F);
             float[] values = new float[size.width() * size.height() * some.channels()];
             try (FloatPointer data = new FloatPointer(some.data())) {
@@ -71,7 +71,6 @@ public final class LevelRange {
         }
     }
 
-    /** How to read the pictures. */
     public ImageReading reading(boolean upright) {
         if (!isNarrow()) {
             return new ImageReading(upright, 0, 0);

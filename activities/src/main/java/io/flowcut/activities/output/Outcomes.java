@@ -7,6 +7,7 @@ import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,5 +61,12 @@ public final class Outcomes {
     public Iterable<VideoResult> labelled(ArtifactRef outcomes) {
         return () ->
                 from(0, outcomes).flatMap(outcome -> outcome.result().stream()).iterator();
+    }
+
+    /** The same in memory, by the ids of the videos. */
+    public Map<String, VideoResult> byId(ArtifactRef outcomes) {
+        Map<String, VideoResult> videos = new LinkedHashMap<>();
+        labelled(outcomes).forEach(video -> videos.put(video.videoId(), video));
+        return videos;
     }
 }

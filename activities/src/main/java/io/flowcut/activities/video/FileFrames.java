@@ -64,7 +64,7 @@ final class FileFrames implements FrameSource {
     private FileSystem.Entry asProbed(Path path) {
         FileSystem.Entry entry = storage.files()
                 .stat(file)
-                .orElseThrow(() -> FlowCutException.badInput(file.toString(), "the video is gone since it was probed"));
+                .orElseThrow(() -> FlowCutException.badInput(file, "the video is gone since it was probed"));
         try {
             // A copy of the file may have another time; then the content decides.
             if (entry.size() == index.size()
@@ -79,7 +79,7 @@ final class FileFrames implements FrameSource {
     }
 
     private FlowCutException changed() {
-        return FlowCutException.badInput(file.toString(), "the video is gone or changed since it was probed");
+        return FlowCutException.badInput(file, "the video is gone or changed since it was probed");
     }
 
     /** Scratch may drop a copy between two openings; then it comes again. */
@@ -99,8 +99,7 @@ final class FileFrames implements FrameSource {
         }
         try (DecodedFrame frame = decoders.read(shared, wanted, () -> new FileCursor(index, this::open))
                 .orElseThrow(() -> FlowCutException.badInput(
-                        file.toString(),
-                        "frame " + wanted + " cannot be decoded as it was when the video was probed"))) {
+                        file, "frame " + wanted + " cannot be decoded as it was when the video was probed"))) {
             // A stream may change its size on the way.
             FrameSize size = new FrameSize(info.width(), info.height()).within(longest);
             return frame.image(converter, size, index.toneMapped(), file.toString());

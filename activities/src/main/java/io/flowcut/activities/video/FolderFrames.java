@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** Frames of a folder, each checked against the digest that the probe noted. */
 public final class FolderFrames implements FrameSource {
-    /** Hardly any picture is larger, and an endless file must not fill the memory. */
+    /** Hardly any image is larger, and an endless file must not fill the memory. */
     private static final int MAX_BYTES = 256 << 20;
 
     private final Storage storage;
@@ -46,7 +46,7 @@ public final class FolderFrames implements FrameSource {
         FrameSize size = new FrameSize(info.width(), info.height()).within(longest);
         if (image.width() != size.width() || image.height() != size.height()) {
             throw FlowCutException.badInput(
-                    file.toString(),
+                    file,
                     image.width() + "x" + image.height() + " pixels, but the video has " + size.width() + "x"
                             + size.height());
         }
@@ -64,7 +64,7 @@ public final class FolderFrames implements FrameSource {
         }
         byte[] content = read(storage, file);
         if (!Sha256.of(content).equals(sha256)) {
-            throw FlowCutException.badInput(file.toString(), "the frame changed since the video was probed");
+            throw FlowCutException.badInput(file, "the frame changed since the video was probed");
         }
         return content;
     }
@@ -78,7 +78,7 @@ public final class FolderFrames implements FrameSource {
         InputStream in = storage.files()
                 .open(file)
                 .orElseThrow(() -> FlowCutException.badInput(
-                        file.toString(), "the frame is missing, gone since the video was probed, or no plain file"));
+                        file, "the frame is missing, gone since the video was probed, or no plain file"));
         byte[] content = read(file, in);
         if (file.path().isEmpty()) {
             storage.scratch().write(Sha256.of(content), out -> out.write(content));
@@ -90,7 +90,7 @@ public final class FolderFrames implements FrameSource {
         try (in) {
             byte[] content = in.readNBytes(MAX_BYTES + 1);
             if (content.length > MAX_BYTES) {
-                throw FlowCutException.badInput(file.toString(), "larger than " + (MAX_BYTES >> 20) + " MiB");
+                throw FlowCutException.badInput(file, "larger than " + (MAX_BYTES >> 20) + " MiB");
             }
             return content;
         } catch (IOException e) {
@@ -101,10 +101,5 @@ public final class FolderFrames implements FrameSource {
     @Override
     public String name(int index) {
         return Location.stem(files.get(Objects.checkIndex(index, files.size())).name());
-    }
-
-    @Override
-    public void close() {
-        // Nothing is held between reads.
     }
 }

@@ -23,5 +23,5 @@ public interface FrameSource extends AutoCloseable {
     }
 
     @Override
-    void close();
+    default void close() {}
 }

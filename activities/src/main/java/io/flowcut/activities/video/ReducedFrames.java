@@ -74,15 +74,13 @@ final class ReducedFrames implements FrameSource {
                     .map(png ->
                             pictures.decode("frame " + frame + " in scratch", png, ImageReading.AS_STORED, longest));
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.BAD_INPUT) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.BAD_INPUT);
             return Optional.empty();
         }
     }
 
-    private void keep(int frame, RgbImage picture) {
-        byte[] png = ImageEncoder.png(picture);
+    private void keep(int frame, RgbImage image) {
+        byte[] png = ImageEncoder.png(image);
         storage.scratch().write(key(frame), out -> out.write(png));
     }
 

@@ -38,16 +38,11 @@ public final class StillImage implements FrameSource {
     @Override
     public RgbImage read(int index) {
         Objects.checkIndex(index, 1);
-        return decoder.decode(file.toString(), content, levels.reading(true), Integer.MAX_VALUE);
+        return decoder.decode(file.toString(), content, levels.reading(/* upright= */ true), Integer.MAX_VALUE);
     }
 
     @Override
     public String name(int index) {
         return Location.stem(file.name());
-    }
-
-    @Override
-    public void close() {
-        // The file was read whole.
     }
 }

@@ -40,7 +40,9 @@ public sealed interface VideoIndex {
     }
 
     /** The index of the same content as it was read once, when the video's digest was this one; else empty. */
-    Optional<VideoIndex> earlier(String digest);
+    default Optional<VideoIndex> earlier(String digest) {
+        return Optional.empty();
+    }
 
     /**
      * A frame of a folder.
@@ -185,11 +187,6 @@ public sealed interface VideoIndex {
             return places.length;
         }
 
-        @Override
-        public Optional<VideoIndex> earlier(String digest) {
-            return Optional.empty();
-        }
-
         /** @param video the whole video, or the view as a video of its own */
         View view(VideoInfo video) {
             return new View(
@@ -232,7 +229,7 @@ public sealed interface VideoIndex {
         Location place = Location.of(info.source().uri());
         VideoIndex index = RecentIndices.read(storage.artifacts(), info.index());
         if (index.frames() != info.frames()) {
-            throw FlowCutException.badInput(place.toString(), "the index belongs to another video");
+            throw FlowCutException.badInput(place, "the index belongs to another video");
         }
         if (index instanceof Distinct distinct) {
             return new ViewFrames(

@@ -12,11 +12,11 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.Json;
-import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
@@ -50,7 +50,7 @@ class AssemblyTest {
 
     private SegmentSelection select(String labels, AssemblyConfig config) {
         FileArtifactStore store = new FileArtifactStore(folder.resolve("store"));
-        return new SegmentSelector(store, new LabelFiles(Storage.local(store).files()))
+        return new SegmentSelector(store, new LabelFiles(new LocalStorage(store).files()))
                 .process(new SelectRequest(labels, config), PROGRESS);
     }
 
@@ -480,8 +480,7 @@ class AssemblyTest {
 
     @Test
     void labelsOfAnotherKindOfUriAreRefused() {
-        LabelFiles files = new LabelFiles(
-                Storage.local(new FileArtifactStore(folder.resolve("store"))).files());
+        LabelFiles files = new LabelFiles(new LocalStorage(new FileArtifactStore(folder.resolve("store"))).files());
         for (String uri : List.of("http://host/labels", "labels", "file:labels", "::")) {
             assertThatThrownBy(() -> files.open(uri, "run.json")).as(uri).isInstanceOf(FlowCutException.class);
         }

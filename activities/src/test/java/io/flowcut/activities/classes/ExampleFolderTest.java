@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
@@ -23,7 +23,7 @@ class ExampleFolderTest {
     private List<String> read() {
         List<String> classes = new ArrayList<>();
         ExampleFolder.read(
-                Storage.local(new MemoryStore()).files(), Location.of(folder), (name, crop) -> classes.add(name));
+                new LocalStorage(new MemoryStore()).files(), Location.of(folder), (name, crop) -> classes.add(name));
         return classes;
     }
 

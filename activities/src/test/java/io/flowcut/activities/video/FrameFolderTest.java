@@ -3,10 +3,10 @@ package io.flowcut.activities.video;
 import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.input.InputResolver;
@@ -42,7 +42,7 @@ class FrameFolderTest {
     Path folder;
 
     private final MemoryStore store = new MemoryStore();
-    private final VideoProber prober = new VideoProber(Storage.local(store));
+    private final VideoProber prober = new VideoProber(new LocalStorage(store));
 
     @Test
     void framesAreReadAsTheyAre() {
@@ -57,7 +57,7 @@ class FrameFolderTest {
         assertThat(info.height()).isEqualTo(65);
         assertThat(info.digest()).matches("[0-9a-f]{64}");
         assertThat(info.warnings()).isEmpty();
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             for (int k : new int[] {3, 0, 1, 2}) {
                 assertThat(frames.read(k).pixels())
                         .isEqualTo(Pictures.moving(67, 65, k, 2, 1).pixels());
@@ -86,7 +86,7 @@ class FrameFolderTest {
         Pictures.write(grey, folder.resolve("3.jpg"));
         Pictures.write(palette, folder.resolve("4.png"));
         VideoInfo info = prober.probe(source());
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             for (int k = 0; k < 4; k++) {
                 byte[] pixels = frames.read(k).pixels();
                 for (int i = 0; i < 64 * 64; i++) {
@@ -120,7 +120,7 @@ class FrameFolderTest {
             writer.dispose();
         }
         VideoInfo info = prober.probe(source());
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             byte[] pixels = frames.read(0).pixels();
             assertThat(pixels[0] & 0xff).as("red, left").isLessThan(12);
             assertThat(pixels[1] & 0xff).as("green, left").isBetween(188, 212);
@@ -131,12 +131,12 @@ class FrameFolderTest {
     @Test
     void theSharedClipIsRead() {
         Path frames = Golden.shared().resolve("data/clips/bmx-trees/frames");
-        VideoSource source = new InputResolver(Storage.local(store), FootageConfig.DEFAULT)
+        VideoSource source = new InputResolver(new LocalStorage(store), FootageConfig.DEFAULT)
                 .resolve(List.of(frames.toString()))
                 .get(0);
         assertThat(source.videoId()).isEqualTo("bmx-trees");
         VideoInfo info = prober.probe(source);
-        try (FrameSource opened = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource opened = VideoIndex.open(info, new LocalStorage(store))) {
             RgbImage last = opened.read(info.frames() - 1);
             assertThat(last.width()).isEqualTo(info.width());
             RgbImage independent = Pictures.read(frames.resolve(opened.name(info.frames() - 1) + ".jpg"));
@@ -167,7 +167,7 @@ class FrameFolderTest {
                 "clip", folder.toUri().toString(), Optional.of(StoredJson.write(store, List.of("3.png", "1.png"))));
         VideoInfo info = prober.probe(source);
         assertThat(info.frames()).isEqualTo(2);
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             assertThat(frames.name(0)).isEqualTo("3");
             assertThat(frames.read(1).pixels())
                     .isEqualTo(Pictures.moving(80, 64, 1, 1, 1).pixels());
@@ -219,7 +219,7 @@ class FrameFolderTest {
         byte[] bytes = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(bytes, bytes.length + 100));
         VideoInfo info = prober.probe(source());
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             assertThat(frames.read(1).width()).isEqualTo(80);
         }
     }
@@ -245,7 +245,7 @@ class FrameFolderTest {
         VideoInfo info = prober.probe(source());
         Pictures.write(Pictures.moving(80, 64, 7, 1, 1), folder.resolve("1.png"));
         Files.delete(folder.resolve("2.png"));
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             assertThat(frames.read(0).width()).isEqualTo(80);
             badInput(() -> frames.read(1), "1.png", "changed");
             badInput(() -> frames.read(2), "2.png", "missing");
@@ -256,7 +256,7 @@ class FrameFolderTest {
     void anUnchangedVideoIsNotReadAgain() throws IOException {
         frames(3, "png");
         VideoProber later = new VideoProber(
-                Storage.local(store), Clock.fixed(Instant.now().plus(Duration.ofMinutes(1)), ZoneOffset.UTC));
+                new LocalStorage(store), Clock.fixed(Instant.now().plus(Duration.ofMinutes(1)), ZoneOffset.UTC));
         VideoInfo first = later.probe(source());
         List<Integer> seen = new ArrayList<>();
         VideoInfo again = later.probe(new VideoSource("other", folder.toUri().toString(), Optional.empty()), seen::add);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -37,7 +38,7 @@ class FrameKindsTest {
     Path folder;
 
     private final MemoryStore store = new MemoryStore();
-    private final Storage storage = Storage.local(store);
+    private final Storage storage = new LocalStorage(store);
 
     @ParameterizedTest
     @ValueSource(strings = {"tif", "tiff", "bmp", "webp"})

@@ -3,6 +3,7 @@ package io.flowcut.activities.video;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -30,7 +31,7 @@ class SharedDecodersTest {
     @TempDir
     Path folder;
 
-    private final Storage storage = Storage.local(new MemoryStore());
+    private final Storage storage = new LocalStorage(new MemoryStore());
     private VideoInfo video;
     private final List<byte[]> expected = new ArrayList<>();
 

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.activities.base.step.Work;
 import io.flowcut.activities.base.step.WorkProgress;
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.input.InputResolver;
@@ -46,7 +46,7 @@ public class VideoFileTest {
     Path folder;
 
     private final MemoryStore store = new MemoryStore();
-    private final VideoProber prober = new VideoProber(Storage.local(store));
+    private final VideoProber prober = new VideoProber(new LocalStorage(store));
 
     static Stream<TestVideo> kinds() {
         return Stream.of(
@@ -99,7 +99,7 @@ public class VideoFileTest {
                 .isSorted();
         int[] wanted = {info.frames() - 1, 0, info.frames() / 2, info.frames() / 3, info.frames() / 3 + 1, 1};
         RgbImage[] expected = new RgbImage[wanted.length];
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             for (int k = 0; k < info.frames(); k++) {
                 RgbImage image = frames.read(k);
                 for (int i = 0; i < wanted.length; i++) {
@@ -111,7 +111,7 @@ public class VideoFileTest {
             assertThat(frames.name(7)).isEqualTo("00007");
         }
         for (int i = 0; i < wanted.length; i++) {
-            try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+            try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
                 assertThat(frames.read(wanted[i]).pixels()).isEqualTo(expected[i].pixels());
             }
         }
@@ -234,7 +234,7 @@ public class VideoFileTest {
     void namesMayHoldAnyLetters() throws Exception {
         Path file = TestVideo.h264("mp4", 96, 64).write(folder.resolve("plain.mp4"), 2);
         Path unicode = Files.move(file, folder.resolve("видео 走る #1 %20.mp4"));
-        VideoSource found = new InputResolver(Storage.local(store), FootageConfig.DEFAULT)
+        VideoSource found = new InputResolver(new LocalStorage(store), FootageConfig.DEFAULT)
                 .resolve(List.of(unicode.toString()))
                 .get(0);
         assertThat(VideoIds.VALID.matcher(found.videoId()).matches()).isTrue();
@@ -280,25 +280,25 @@ public class VideoFileTest {
         FileTime time = Files.getLastModifiedTime(file);
         Files.setLastModifiedTime(file, FileTime.fromMillis(time.toMillis() + 5000));
         assertThat(sequential(info)).as("touched, the same content").hasSize(10);
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             frames.read(0);
             Files.write(file, Arrays.copyOf(bytes, bytes.length + 1));
             badInput(() -> frames.read(1), "clip.mp4", "changed");
         }
-        badInput(() -> VideoIndex.open(info, Storage.local(store)), "clip.mp4", "changed");
+        badInput(() -> VideoIndex.open(info, new LocalStorage(store)), "clip.mp4", "changed");
         bytes[bytes.length / 2] ^= 1;
         Files.write(file, bytes);
         Files.setLastModifiedTime(file, FileTime.fromMillis(time.toMillis() + 9000));
-        badInput(() -> VideoIndex.open(info, Storage.local(store)), "clip.mp4", "changed");
+        badInput(() -> VideoIndex.open(info, new LocalStorage(store)), "clip.mp4", "changed");
         Files.delete(file);
-        badInput(() -> VideoIndex.open(info, Storage.local(store)), "clip.mp4", "gone");
+        badInput(() -> VideoIndex.open(info, new LocalStorage(store)), "clip.mp4", "gone");
     }
 
     @Test
     void nativeMemoryDoesNotGrowWithTheNumberOfFrames() throws Exception {
         Path file = TestVideo.motionJpeg("avi", 320, 240).write(folder.resolve("long.avi"), 60);
         VideoInfo info = prober.probe(source(file));
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             frames.read(0);
             long before = Pointer.totalBytes();
             for (int k = 0; k < 60; k++) {
@@ -312,7 +312,7 @@ public class VideoFileTest {
     @Test
     void closingTwiceIsHarmless() throws Exception {
         VideoInfo info = prober.probe(source(TestVideo.h264("mp4", 96, 64).write(folder.resolve("clip.mp4"), 2)));
-        FrameSource frames = VideoIndex.open(info, Storage.local(store));
+        FrameSource frames = VideoIndex.open(info, new LocalStorage(store));
         frames.read(1);
         frames.close();
         frames.close();
@@ -346,7 +346,7 @@ public class VideoFileTest {
 
     private List<RgbImage> sequential(VideoInfo info) {
         List<RgbImage> images = new ArrayList<>();
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             for (int k = 0; k < info.frames(); k++) {
                 images.add(frames.read(k));
             }
@@ -355,7 +355,7 @@ public class VideoFileTest {
     }
 
     private void assertSameInOrder(VideoInfo info, List<RgbImage> expected, int... order) {
-        try (FrameSource frames = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             for (int k : order) {
                 assertThat(Arrays.equals(
                                 frames.read(k).pixels(), expected.get(k).pixels()))

@@ -184,8 +184,8 @@ final class AblateCommand extends BaseCommand {
                 summary.reused());
     }
 
-    private static double mean(List<TrackEvaluation.Result> videos, ToDoubleFunction<TrackEvaluation.Result> figure) {
-        return videos.stream().mapToDouble(figure).average().orElse(0);
+    private static double mean(List<TrackEvaluation.Result> videos, ToDoubleFunction<TrackEvaluation.Result> metric) {
+        return videos.stream().mapToDouble(metric).average().orElse(0);
     }
 
     /** Prints the last row, under a heading when it is the first. */

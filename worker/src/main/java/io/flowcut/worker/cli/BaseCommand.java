@@ -34,7 +34,6 @@ abstract class BaseCommand implements Callable<Integer> {
                 "a command is missing: " + String.join(", ", spec.subcommands().keySet()));
     }
 
-    /** The program that the command belongs to. */
     final RootCommand program() {
         return (RootCommand) spec.root().userObject();
     }
@@ -61,12 +60,10 @@ abstract class BaseCommand implements Callable<Integer> {
             Supplier<TemporalService> services,
             OutputOptions output,
             ToIntFunction<T> report) {
-        StopSignal stop = new StopSignal();
-        new Signals(stop, terminal().err(), Signals.DRAINING).install();
-        ProgressDisplay display = new ProgressDisplay(
-                terminal(), program().tracking(), output.quiet, program().debug());
+        StopSignal stop = Signals.install(terminal().err(), Signals.DRAINING);
+        ProgressDisplay display = new ProgressDisplay(terminal(), program().tracking(), output.quiet, program().debug);
         try {
-            Optional<T> result = new Job(services, program().pipeline(), display, stop).run(job, config, out);
+            Optional<T> result = new Job(services, program().pipeline, display, stop).run(job, config, out);
             if (result.isPresent()) {
                 return report.applyAsInt(result.get());
             }
@@ -105,7 +102,6 @@ abstract class BaseCommand implements Callable<Integer> {
         program().tracking().record(evaluation).ifPresent(this::note);
     }
 
-    /** Whether the command line has an option. */
     final boolean isGiven(String option) {
         return spec.commandLine().getParseResult().hasMatchedOption(option);
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /** What {@code flowcut evaluate tracks} says of many clips. */
@@ -42,7 +43,7 @@ final class ClipScores {
             }
         }
         if (results.isEmpty()) {
-            throw badInput(found.toString(), "no folder is named like a clip of the ground truth");
+            throw badInput(found, "no folder is named like a clip of the ground truth");
         }
         Path masks = found.toAbsolutePath().normalize();
         Path labels = masks.resolveSibling(OutputNames.ANNOTATIONS);
@@ -66,12 +67,7 @@ final class ClipScores {
         metrics.put("tracks", tracks(track -> true));
         metrics.put("rightTracks", tracks(track -> track.iou() > 0.5));
         metrics.put("strayTracks", tracks(TrackEvaluation.TrackScore::stray));
-        metrics.put(
-                "unionIou",
-                results.values().stream()
-                        .mapToDouble(TrackEvaluation.Result::unionIou)
-                        .average()
-                        .orElseThrow());
+        metrics.put("unionIou", mean(TrackEvaluation.Result::unionIou));
         meanJ(2).ifPresent(value -> metrics.put("multiObjectJ", value));
         ap.ifPresent(value -> metrics.put("trackAp", value));
         return metrics;
@@ -84,11 +80,12 @@ final class ClipScores {
     }
 
     /** Mean over the clips. */
+    private double mean(ToDoubleFunction<TrackEvaluation.Result> metric) {
+        return results.values().stream().mapToDouble(metric).average().orElseThrow();
+    }
+
     private double firstTrack() {
-        return results.values().stream()
-                .mapToDouble(TrackEvaluation.Result::firstTrackIou)
-                .average()
-                .orElseThrow();
+        return mean(TrackEvaluation.Result::firstTrackIou);
     }
 
     /** Mean over all objects of all clips; 1 where there are none. */
@@ -105,9 +102,7 @@ final class ClipScores {
     }
 
     void print(PrintWriter out) {
-        int width = Math.max(
-                ALL.length(),
-                results.keySet().stream().mapToInt(String::length).max().orElse(0));
+        int width = results.keySet().stream().mapToInt(String::length).reduce(ALL.length(), Math::max);
         String row = "%-" + width + "s  %6s  %7s  %13s  %9s%n";
         out.printf(row, "clip", "frames", "objects", "first track J", "objects J");
         results.forEach((name, result) -> out.printf(
@@ -115,20 +110,20 @@ final class ClipScores {
                 name,
                 result.frames(),
                 result.objects().size(),
-                figure(result.firstTrackIou()),
-                figure(result.meanJ())));
+                rounded(result.firstTrackIou()),
+                rounded(result.meanJ())));
         int frames = results.values().stream()
                 .mapToInt(TrackEvaluation.Result::frames)
                 .sum();
-        out.printf(row, ALL, frames, objects(), figure(firstTrack()), figure(meanJ()));
+        out.printf(row, ALL, frames, objects(), rounded(firstTrack()), rounded(meanJ()));
         out.println(ofTracks().entrySet().stream()
                 .map(one ->
-                        one.getKey() + " " + (one.getValue() instanceof Double value ? figure(value) : one.getValue()))
+                        one.getKey() + " " + (one.getValue() instanceof Double value ? rounded(value) : one.getValue()))
                 .collect(Collectors.joining(", ")));
         out.printf("%d of %d clips scored%n", results.size(), clips);
     }
 
-    private static String figure(double value) {
+    private static String rounded(double value) {
         return String.format(Locale.ROOT, "%.3f", value);
     }
 

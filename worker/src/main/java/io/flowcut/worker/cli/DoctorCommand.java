@@ -30,9 +30,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "doctor",
-        description =
-                "Check this machine: Java, native libraries, engines and devices, and whether the configured Temporal,"
-                        + " storage and MLflow answer.",
+        description = "Check this machine, its GPUs and the configured services.",
         footer = {"", "Exit codes: 0 no check failed, 1 a check failed, 2 usage."})
 final class DoctorCommand extends BaseCommand {
     @Mixin
@@ -52,13 +50,12 @@ final class DoctorCommand extends BaseCommand {
 
     private final List<Check> checks = new ArrayList<>();
 
-    /** One line of the output. */
     record Check(String name, boolean ok, String detail) {}
 
     @Override
     public Integer call() {
         FlowCutConfig loaded = config.load(environment());
-        Versions versions = new BuildInfo().versions();
+        Versions versions = BuildInfo.versions();
         check("FlowCut", () -> versions.flowcut() + " (git " + versions.git() + ")");
         check("Java", () -> java(versions));
         check("OpenCV, FFmpeg", () -> {
@@ -89,14 +86,17 @@ final class DoctorCommand extends BaseCommand {
 
     /** Prints the line at once, since a service that does not answer takes its time. */
     private void check(String name, Supplier<String> probe) {
-        Check check;
+        boolean ok = true;
+        String detail;
         try {
-            check = new Check(name, true, Redaction.of(probe.get()));
+            detail = probe.get();
         } catch (FlowCutException | TrackingException e) {
-            check = new Check(name, false, Redaction.of(String.valueOf(e.getMessage())));
+            ok = false;
+            detail = String.valueOf(e.getMessage());
         }
+        Check check = new Check(name, ok, Redaction.of(detail));
         checks.add(check);
-        terminal().printf("%-6s  %-14s  %s%n", check.ok() ? "ok" : "FAILED", name, check.detail());
+        terminal().printf("%-6s  %-14s  %s%n", ok ? "ok" : "FAILED", name, check.detail());
     }
 
     private static String java(Versions versions) {

@@ -3,9 +3,7 @@ package io.flowcut.worker.cli;
 import ch.qos.logback.classic.Level;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -13,12 +11,9 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Turns every error into one line and an exit code; {@code --debug} adds the stack trace. */
-final class ErrorHandling {
-    private final Terminal terminal;
-
-    public ErrorHandling(Terminal terminal) {
-        this.terminal = terminal;
-    }
+record ErrorHandling(Terminal terminal) {
+    private record Failed(
+            String state, int exitCode, @Nullable String error) {}
 
     /** Gives the help that is asked for; or sets up logging, then runs the command. */
     public int execute(ParseResult parsed) {
@@ -68,20 +63,11 @@ final class ErrorHandling {
             }
         }
         if (json) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("state", "failed");
-            result.put("exitCode", exitCode);
-            result.put("error", message);
-            terminal.json(result);
+            terminal.json(new Failed("failed", exitCode, message));
         }
     }
 
     private static boolean has(ParseResult parsed, String option) {
-        for (ParseResult at = parsed; at != null; at = at.hasSubcommand() ? at.subcommand() : null) {
-            if (at.hasMatchedOption(option)) {
-                return true;
-            }
-        }
-        return false;
+        return parsed.hasMatchedOption(option) || (parsed.hasSubcommand() && has(parsed.subcommand(), option));
     }
 }

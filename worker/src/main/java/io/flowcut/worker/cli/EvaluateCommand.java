@@ -44,7 +44,6 @@ final class EvaluateCommand extends BaseCommand {
         return perObject;
     }
 
-    /** {@code flowcut evaluate tracks}. */
     @Command(
             name = "tracks",
             description = {
@@ -112,15 +111,12 @@ final class EvaluateCommand extends BaseCommand {
         }
 
         private void print(TrackEvaluation.Result found) {
-            terminal()
-                    .printf(
-                            "%d frames with truth%nbest single track: IoU %.3f (track %s)%nall tracks: IoU %.3f%n",
-                            found.frames(),
-                            found.bestTrackIou(),
-                            found.bestTrack().isPresent()
-                                    ? String.valueOf(found.bestTrack().getAsInt())
-                                    : "none",
-                            found.allTracksIou());
+            String best = found.bestTrack().isPresent()
+                    ? String.valueOf(found.bestTrack().getAsInt())
+                    : "none";
+            terminal().printf("%d frames with truth%n", found.frames());
+            terminal().printf("best single track: IoU %.3f (track %s)%n", found.bestTrackIou(), best);
+            terminal().printf("all tracks: IoU %.3f%n", found.allTracksIou());
             printObjects(terminal(), found);
             if (json.wanted) {
                 Map<String, Object> result = new LinkedHashMap<>();

@@ -5,12 +5,10 @@ import io.flowcut.activities.evaluation.davis.DavisResult;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.worker.experiments.Evaluation;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -87,7 +85,7 @@ final class EvaluateDavisCommand extends BaseCommand {
     private Optional<Path> sheet = Optional.empty();
 
     @Mixin
-    private MetricsOutput figures;
+    private MetricsOutput output;
 
     @Override
     public Integer call() {
@@ -102,9 +100,9 @@ final class EvaluateDavisCommand extends BaseCommand {
         }
         if (year == 2016) {
             SingleObjectScores scores = new SingleObjectScores(DatasetFinder.davis2016(truth, split.name()), found);
-            scores.print(terminal().out());
+            scores.print(terminal());
             sheet.ifPresent(scores::draw);
-            figures.write(scores.json(), terminal());
+            output.write(scores.json(), terminal());
             track(new Evaluation("davis2016", truth, found, scores.metrics()));
             return ExitCode.DONE;
         }
@@ -117,35 +115,30 @@ final class EvaluateDavisCommand extends BaseCommand {
                 semiSupervised ? DavisEvaluator.Task.SEMI_SUPERVISED : DavisEvaluator.Task.UNSUPERVISED;
         DavisResult result = new DavisEvaluator(task, maxProposals).evaluate(sequences, found);
         print(result);
-        figures.write(json(result), terminal());
+        output.write(json(result), terminal());
         track(new Evaluation(semiSupervised ? "davisSemiSupervised" : "davis", truth, found, result.metrics()));
         return ExitCode.DONE;
     }
 
     private void print(DavisResult result) {
-        PrintWriter out = terminal().out();
-        int width = "all objects".length();
-        for (DavisResult.Sequence sequence : result.sequences()) {
-            width = Math.max(width, sequence.name().length());
-        }
-        out.printf(Locale.ROOT, "%-" + width + "s %7s", "sequence", "objects");
-        result.metrics().keySet().forEach(name -> out.printf(Locale.ROOT, " %8s", name));
-        out.println();
+        String all = "all objects";
+        int width =
+                result.sequences().stream().mapToInt(one -> one.name().length()).reduce(all.length(), Math::max);
+        String label = "%-" + width + "s %7s";
+        Terminal table = terminal();
+        Map<String, Double> total = result.metrics();
+        table.row(label.formatted("sequence", "objects"), 8, total.keySet());
         int objects = 0;
         for (DavisResult.Sequence sequence : result.sequences()) {
-            row(out, width, sequence.name(), sequence.objects().size(), sequence.metrics());
-            objects += sequence.objects().size();
+            int own = sequence.objects().size();
+            table.row(
+                    label.formatted(sequence.name(), own), 8, sequence.metrics().values());
+            objects += own;
         }
-        row(out, width, "all objects", objects, result.metrics());
+        table.row(label.formatted(all, objects), 8, total.values());
     }
 
-    private static void row(PrintWriter out, int width, String name, int objects, Map<String, Double> figures) {
-        out.printf(Locale.ROOT, "%-" + width + "s %7d", name, objects);
-        figures.values().forEach(value -> out.printf(Locale.ROOT, " %8.4f", value));
-        out.println();
-    }
-
-    /** The figures under their official names: global ones at the top, then per sequence and object. */
+    /** The metrics under their official names: global ones at the top, then per sequence and object. */
     private static Map<String, Object> json(DavisResult result) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("task", result.task() == DavisEvaluator.Task.UNSUPERVISED ? "unsupervised" : "semi-supervised");
@@ -153,9 +146,7 @@ final class EvaluateDavisCommand extends BaseCommand {
         json.putAll(global);
         json.put("global", global);
         Map<String, Object> sequences = new LinkedHashMap<>();
-        for (DavisResult.Sequence sequence : result.sequences()) {
-            sequences.put(sequence.name(), sequence(sequence));
-        }
+        result.sequences().forEach(sequence -> sequences.put(sequence.name(), sequence(sequence)));
         json.put("sequences", sequences);
         return json;
     }
@@ -189,10 +180,10 @@ final class EvaluateDavisCommand extends BaseCommand {
         return json;
     }
 
-    /** JSON has no NaN; the figure of no object is null. */
-    private static Map<String, Object> finite(Map<String, Double> figures) {
+    /** JSON has no NaN; the metric of no object is null. */
+    private static Map<String, Object> finite(Map<String, Double> metrics) {
         Map<String, Object> finite = new LinkedHashMap<>();
-        figures.forEach((name, value) -> finite.put(name, value.isNaN() ? null : value));
+        metrics.forEach((name, value) -> finite.put(name, value.isNaN() ? null : value));
         return finite;
     }
 }

@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code flowcut evaluate mot}. */
 @Command(
         name = "mot",
         description = {
@@ -77,7 +76,7 @@ final class EvaluateMotCommand extends BaseCommand {
     private Optional<Integer> predictedFirstFrame = Optional.empty();
 
     @Mixin
-    private MetricsOutput figures;
+    private MetricsOutput output;
 
     @Override
     public Integer call() {
@@ -99,7 +98,7 @@ final class EvaluateMotCommand extends BaseCommand {
         json.put("scored", kind);
         json.putAll(combined);
         json.put("sequences", sequences);
-        figures.write(json, terminal());
+        output.write(json, terminal());
 
         Map<String, Double> metrics = new LinkedHashMap<>();
         combined.forEach((name, value) -> metrics.put(name, value.doubleValue()));
@@ -120,16 +119,8 @@ final class EvaluateMotCommand extends BaseCommand {
         String all = "all sequences";
         String first =
                 "%-" + sequences.keySet().stream().mapToInt(String::length).reduce(all.length(), Math::max) + "s";
-        terminal().printf(first, kind);
-        combined.keySet().forEach(name -> terminal().printf(" %7s", name));
-        terminal().printf("%n");
-        sequences.forEach((name, metrics) -> row(first, name, metrics));
-        row(first, all, combined);
-    }
-
-    private void row(String first, String name, Map<String, Number> metrics) {
-        terminal().printf(first, name);
-        metrics.values().forEach(value -> terminal().printf(value instanceof Long ? " %7d" : " %7.4f", value));
-        terminal().printf("%n");
+        terminal().row(first.formatted(kind), 7, combined.keySet());
+        sequences.forEach((name, metrics) -> terminal().row(first.formatted(name), 7, metrics.values()));
+        terminal().row(first.formatted(all), 7, combined.values());
     }
 }

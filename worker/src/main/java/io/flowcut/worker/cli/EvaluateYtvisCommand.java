@@ -4,10 +4,9 @@ import io.flowcut.activities.evaluation.ytvis.ApMetrics;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.worker.experiments.Evaluation;
-import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +39,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
     private Path found;
 
     @Mixin
-    private MetricsOutput figures;
+    private MetricsOutput output;
 
     @Override
     public Integer call() {
@@ -48,7 +47,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
         VisFile results = VisFile.openResults(found, annotations);
         YtvisEvaluator.Result result = new YtvisEvaluator().evaluate(annotations, results);
         print(result, annotations);
-        figures.write(json(result), terminal());
+        output.write(json(result), terminal());
         Map<String, Double> metrics = new LinkedHashMap<>(result.classAware().summary());
         result.classAgnostic().summary().forEach((name, value) -> metrics.put("agnostic/" + name, value));
         // -1 stands for a metric without any ground-truth object.
@@ -58,31 +57,24 @@ final class EvaluateYtvisCommand extends BaseCommand {
     }
 
     private void print(YtvisEvaluator.Result result, VisFile annotations) {
-        PrintWriter out = terminal().out();
-        out.printf(
-                Locale.ROOT,
-                "%d videos, %d true objects, %d results%n%-24s",
-                result.videos(),
-                result.annotations(),
-                result.results(),
-                "");
-        result.classAware().summary().keySet().forEach(name -> out.printf(Locale.ROOT, " %7s", name));
-        out.println();
-        row("with categories", result.classAware());
-        row("without categories", result.classAgnostic());
+        terminal()
+                .printf(
+                        "%d videos, %d true objects, %d results%n",
+                        result.videos(), result.annotations(), result.results());
+        row("", result.classAware().summary().keySet());
+        row("with categories", result.classAware().summary().values());
+        row("without categories", result.classAgnostic().summary().values());
         if (result.perCategory().size() > 1) {
             result.perCategory().forEach((id, values) -> {
                 VisFile.Category category = annotations.categories().get(id);
                 String name = category == null || category.name().isEmpty() ? String.valueOf(id) : category.name();
-                row("  " + name, values);
+                row("  " + name, values.summary().values());
             });
         }
     }
 
-    private void row(String name, ApMetrics values) {
-        terminal().printf("%-24s", name);
-        values.summary().values().forEach(value -> terminal().printf(" %7.4f", value));
-        terminal().out().println();
+    private void row(String name, Collection<?> cells) {
+        terminal().row("%-24s".formatted(name), 7, cells);
     }
 
     private static Map<String, Object> json(YtvisEvaluator.Result result) {

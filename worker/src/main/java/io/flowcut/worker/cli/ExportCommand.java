@@ -122,17 +122,15 @@ final class ExportCommand extends BaseCommand {
         }
         if (complete && dataset.videos().isEmpty()) {
             throw FlowCutException.badInput(
-                    path.toString(),
+                    path,
                     waiting > 0
                             ? "no frame is complete yet"
                             : "no frame is marked as complete; flowcut review --serve marks them");
         }
-        Export export = new Export(dataset, target, every, reader -> withPictures(dataset, ours, reader));
+        Export export = new Export(dataset, target, every, reader -> withImages(dataset, ours, reader));
         long objects = format.write(export);
-        terminal()
-                .printf(
-                        "%d %s, %d objects -> %s%n",
-                        dataset.videos().size(), dataset.videos().size() == 1 ? "video" : "videos", objects, target);
+        int videos = dataset.videos().size();
+        terminal().printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, target);
         PolygonLoss loss = export.loss();
         if (loss.polygons() > 0) {
             terminal().printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());
@@ -151,7 +149,7 @@ final class ExportCommand extends BaseCommand {
         return Files.isDirectory(absolute) ? absolute : absolute.resolveSibling("");
     }
 
-    private long withPictures(LabelledDataset dataset, boolean ours, ToLongFunction<DatasetImages> reader) {
+    private long withImages(LabelledDataset dataset, boolean ours, ToLongFunction<DatasetImages> reader) {
         Path folder = folder();
         FlowCutConfig config = new ConfigLoader(environment()).load(Optional.empty(), List.of());
         try (WorkFolder work = new WorkFolder();

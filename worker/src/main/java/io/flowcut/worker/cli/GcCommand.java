@@ -9,7 +9,6 @@ import io.flowcut.worker.run.Job;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,22 +103,13 @@ final class GcCommand extends BaseCommand {
     }
 
     private static boolean isSame(String given, String output) {
-        return withoutSlash(Location.of(given).uri()).equals(withoutSlash(output));
-    }
-
-    private static String withoutSlash(String uri) {
-        return uri.endsWith("/") ? uri.substring(0, uri.length() - 1) : uri;
+        return Location.of(given).uri().replaceFirst("/$", "").equals(output.replaceFirst("/$", ""));
     }
 
     private void print(Garbage.Collected collected, int runs) {
         if (json) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("dryRun", dryRun);
-            result.put("runs", runs);
-            result.put("keys", collected.keys());
-            result.put("objects", collected.objects());
-            result.put("bytes", collected.bytes());
-            terminal().json(result);
+            record Result(boolean dryRun, int runs, int keys, int objects, long bytes) {}
+            terminal().json(new Result(dryRun, runs, collected.keys(), collected.objects(), collected.bytes()));
             return;
         }
         terminal()

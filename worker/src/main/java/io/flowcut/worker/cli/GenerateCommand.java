@@ -8,6 +8,7 @@ import io.flowcut.worker.run.GenerateRun;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -70,8 +71,7 @@ final class GenerateCommand extends BaseCommand {
             throw misused("--out: " + out + " is not a folder on this machine");
         }
         Path folder = Path.of(out).toAbsolutePath().normalize();
-        String folderName =
-                folder.getFileName() == null ? "clips" : folder.getFileName().toString();
+        String folderName = Objects.toString(folder.getFileName(), "clips");
         String dataset = name == null ? folderName : name;
         RunSummary summary = new GenerateRun(progress()).run(generated, folder, dataset, config.load(environment()));
         if (!output.quiet) {

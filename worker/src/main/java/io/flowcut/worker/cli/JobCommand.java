@@ -2,8 +2,6 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.service.RemoteService;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,17 +32,14 @@ abstract class JobCommand extends BaseCommand {
             action.accept(new Jobs(service.client()), job);
         }
         if (json.wanted) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("job", job);
-            result.put("told", told);
-            terminal().json(result);
+            record Result(String job, String told) {}
+            terminal().json(new Result(job, told));
         } else {
             terminal().out().println(job + ": " + told);
         }
         return ExitCode.DONE;
     }
 
-    /** {@code flowcut pause}. */
     @Command(name = "pause", description = "Pause a job: no further step starts until it is resumed.")
     static final class Pause extends JobCommand {
         Pause() {
@@ -52,7 +47,6 @@ abstract class JobCommand extends BaseCommand {
         }
     }
 
-    /** {@code flowcut resume}. */
     @Command(name = "resume", description = "Resume a paused job.")
     static final class Resume extends JobCommand {
         Resume() {
@@ -60,7 +54,6 @@ abstract class JobCommand extends BaseCommand {
         }
     }
 
-    /** {@code flowcut cancel}. */
     @Command(
             name = "cancel",
             description = {
@@ -74,7 +67,6 @@ abstract class JobCommand extends BaseCommand {
         }
     }
 
-    /** {@code flowcut retry-failed}. */
     @Command(name = "retry-failed", description = "Run the failed videos of a job once more before it ends.")
     static final class RetryFailed extends JobCommand {
         RetryFailed() {

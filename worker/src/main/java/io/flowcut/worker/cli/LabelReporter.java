@@ -16,20 +16,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Tells MLflow of finished labelling runs, and says what came out of them. */
-final class LabelReporter {
-    private final Terminal terminal;
-    private final RunTracking tracking;
-
-    public LabelReporter(Terminal terminal, RunTracking tracking) {
-        this.terminal = terminal;
-        this.tracking = tracking;
-    }
-
+record LabelReporter(Terminal terminal, RunTracking tracking) {
     /** Tells MLflow. What goes wrong is said, and does not fail the run. */
     void track(LabelJob.Labelled labelled, StorageConfig storage) {
-        tracking.record(labelled.folder(), storage, labelled.summary()).ifPresent(trouble -> {
-            terminal.note(trouble);
-        });
+        tracking.record(labelled.folder(), storage, labelled.summary()).ifPresent(terminal::note);
     }
 
     /** Says what came out of a run, in words or as JSON, and tells MLflow of it; returns the exit code. */
@@ -105,7 +95,6 @@ final class LabelReporter {
         return summary.counts().skippedVideos() > 0 ? ExitCode.DONE_WITH_SKIPPED_VIDEOS : ExitCode.DONE;
     }
 
-    /** Prints what came out. */
     void print(RunSummary summary, String report) {
         PrintWriter out = terminal.out();
         Counts counts = summary.counts();
@@ -130,9 +119,7 @@ final class LabelReporter {
         if (summary.classes() != null) {
             out.println(describe(summary.classes()));
         }
-        for (String warning : summary.warnings()) {
-            out.println("warning: " + warning);
-        }
+        summary.warnings().forEach(warning -> out.println("warning: " + warning));
         for (FailedVideo failure : summary.failures()) {
             out.println("skipped " + failure.videoId() + ": " + failure.message());
         }

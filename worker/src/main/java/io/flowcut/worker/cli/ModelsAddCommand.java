@@ -106,16 +106,12 @@ final class ModelsAddCommand extends BaseCommand {
                     Optional.ofNullable(sha256),
                     Optional.ofNullable(name),
                     Optional.ofNullable(card),
-                    classNames(files),
+                    classes == null ? List.of() : ClassFile.numbered(files, classes),
                     force,
                     replace));
             print(added);
         }
         return ExitCode.DONE;
-    }
-
-    private List<String> classNames(AnyFiles files) {
-        return classes == null ? List.of() : ClassFile.numbered(files, classes);
     }
 
     private void print(Added added) {

@@ -35,7 +35,6 @@ import picocli.CommandLine.Parameters;
 final class ModelsCommand extends BaseCommand {
     private static final int SHORT_DIGEST = 12;
 
-    /** {@code flowcut models list}. */
     @Command(name = "list", description = "List the models of the cache.")
     static final class Listing extends BaseCommand {
         @Mixin
@@ -47,10 +46,8 @@ final class ModelsCommand extends BaseCommand {
         @Override
         public Integer call() {
             ModelCache cache = config.load(environment()).models().open();
-            List<Map<String, Object>> models = new ArrayList<>();
-            for (String name : cache.names()) {
-                models.add(line(cache, name));
-            }
+            List<Map<String, Object>> models =
+                    cache.names().stream().map(name -> line(cache, name)).toList();
             if (models.isEmpty()) {
                 terminal().err().println("no model in " + cache.root() + " (flowcut models add brings models in)");
             }
@@ -94,7 +91,6 @@ final class ModelsCommand extends BaseCommand {
         }
     }
 
-    /** {@code flowcut models info}. */
     @Command(name = "info", description = "Show the details of a model: kind, source, licence, inputs.")
     static final class Info extends BaseCommand {
         @Parameters(paramLabel = "MODEL", description = "Name of a model in the cache, or path of a model folder.")
@@ -119,7 +115,6 @@ final class ModelsCommand extends BaseCommand {
         }
     }
 
-    /** {@code flowcut models verify}. */
     @Command(
             name = "verify",
             description = {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "plan",
         description = {
-            "Show the steps of labelling, or estimate its time and cost on several workers.",
+            "Show the steps of a job, or estimate its time and cost.",
             "",
             "Without --measured, it prints the steps that the settings lead to, each with its queue and the settings that it gets.",
             "",
@@ -101,12 +101,8 @@ final class PlanCommand extends BaseCommand {
                         frames, secondsPerFrame, workers, hours, cost);
         terminal().printf("%.1f CPU-hours on %d cores a worker%n", workerHours * cores, cores);
         if (json.wanted) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("secondsPerFrame", secondsPerFrame);
-            result.put("hours", hours);
-            result.put("cost", cost);
-            result.put("cpuHours", workerHours * cores);
-            terminal().json(result);
+            record Estimate(double secondsPerFrame, double hours, double cost, double cpuHours) {}
+            terminal().json(new Estimate(secondsPerFrame, hours, cost, workerHours * cores));
         }
         return ExitCode.DONE;
     }
@@ -136,20 +132,16 @@ final class PlanCommand extends BaseCommand {
         for (RunPlan.Planned step : run.steps()) {
             terminal().printf("%s, on the queue %s%n", step.name(), step.queue());
             Map<String, Object> settings = new LinkedHashMap<>();
-            step.settings()
-                    .forEach(part -> schema.sections(part)
-                            .forEach((section, values) -> values.forEach((name, value) -> {
-                                Object asked =
-                                        asGiven.getOrDefault(section, Map.of()).get(name);
-                                settings.put(section + "." + name, value);
-                                terminal()
-                                        .printf(
-                                                "  %s.%s=%s%s%n",
-                                                section,
-                                                name,
-                                                value,
-                                                value.equals(asked) ? "" : " (adapted from " + asked + ")");
-                            })));
+            for (Record part : step.settings()) {
+                schema.sections(part)
+                        .forEach((section, values) -> values.forEach((name, value) -> {
+                            Object asked =
+                                    asGiven.getOrDefault(section, Map.of()).get(name);
+                            settings.put(section + "." + name, value);
+                            String adapted = value.equals(asked) ? "" : " (adapted from " + asked + ")";
+                            terminal().printf("  %s.%s=%s%s%n", section, name, value, adapted);
+                        }));
+            }
             steps.add(Map.of("step", step.name(), "queue", step.queue(), "settings", settings));
         }
         if (json.wanted) {
@@ -163,17 +155,17 @@ final class PlanCommand extends BaseCommand {
         try {
             run = Json.COMPACT.readTree(file.toFile());
         } catch (IOException e) {
-            throw FlowCutException.badInput(file.toString(), "cannot be read: " + e.getMessage());
+            throw FlowCutException.badInput(file, "cannot be read: " + e.getMessage());
         }
         long labelled = run.at("/counts/frames").asLong();
         double seconds = run.path("seconds").asDouble();
         if (labelled < 1 || seconds <= 0) {
-            throw FlowCutException.badInput(file.toString(), "is not the run.json of a finished labelling run");
+            throw FlowCutException.badInput(file, "is not the run.json of a finished labelling run");
         }
         for (JsonNode step : run.path("steps")) {
             if (step.path("reused").asLong() > 0) {
                 throw FlowCutException.badInput(
-                        file.toString(),
+                        file,
                         "this run reused earlier results, so its time says little; label videos that were never labelled"
                                 + " here, or with --set storage.scratch=NEW-FOLDER");
             }

@@ -51,7 +51,8 @@ final class ProgressDisplay implements Job.Listener {
             return;
         }
         if (terminal.interactive()) {
-            ProgressBar shown = bar.orElseGet(() -> openBar(job.unit()));
+            ProgressBar shown = bar.orElseGet(() -> bar("flowcut", " " + job.unit(), 1));
+            bar = Optional.of(shown);
             shown.maxHint(job.total() > 0 ? job.total() : -1);
             shown.stepTo(job.done());
             shown.setExtraMessage(" " + job.stage() + StatusTable.details(job));
@@ -69,12 +70,6 @@ final class ProgressDisplay implements Job.Listener {
                 terminal.err().println(StatusTable.line(job) + "; the same for " + time);
             }
         }
-    }
-
-    private ProgressBar openBar(String unit) {
-        ProgressBar opened = bar("flowcut", " " + unit, 1);
-        bar = Optional.of(opened);
-        return opened;
     }
 
     /** A bar on standard error that counts in units of so many. */

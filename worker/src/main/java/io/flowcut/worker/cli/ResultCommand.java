@@ -48,11 +48,9 @@ final class ResultCommand extends BaseCommand {
     @Override
     public Integer call() {
         FlowCutConfig loaded = config.load(environment());
-        StopSignal stop = new StopSignal();
-        new Signals(stop, terminal().err(), "stopping; the job goes on").install();
+        StopSignal stop = Signals.install(terminal().err(), "stopping; the job goes on");
         RunTracking tracking = new RunTracking(environment(), price);
-        ProgressDisplay display = new ProgressDisplay(
-                terminal(), tracking, output.quiet, program().debug());
+        ProgressDisplay display = new ProgressDisplay(terminal(), tracking, output.quiet, program().debug);
         try (RemoteService service = temporal.connect(environment())) {
             Optional<LabelJob.Labelled> finished =
                     new ResultJob(service, loaded).finish(job, Optional.ofNullable(out), display, stop);

@@ -120,12 +120,9 @@ final class ReviewCommand extends BaseCommand {
         FlowCutConfig settings = config.load(environment());
         Optional<Estimate> estimate;
         try (ReviewServer server = ReviewServer.start(settings, labels, host, port, proxy)) {
-            StopSignal stop = new StopSignal();
-            new Signals(
-                            stop,
-                            terminal().err(),
-                            "stopping; the labels and the report get the last edits (a second signal stops at once)")
-                    .install();
+            StopSignal stop = Signals.install(
+                    terminal().err(),
+                    "stopping; the labels and the report get the last edits (a second signal stops at once)");
             if (!proxy.map(PublicUrl::isEncrypted).orElse(server.isLoopback())) {
                 note(
                         "other machines can connect; whoever has the address can edit, and the connection is not encrypted");

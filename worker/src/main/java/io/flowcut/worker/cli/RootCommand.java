@@ -63,7 +63,7 @@ import picocli.CommandLine.ScopeType;
 public final class RootCommand extends BaseCommand {
     final Terminal terminal;
     final Map<String, String> environment;
-    private final Pipeline pipeline;
+    final Pipeline pipeline;
     /** Made when it is needed: it would start logging, for which {@code --help} need not wait. */
     private @Nullable RunTracking tracking;
 
@@ -71,7 +71,7 @@ public final class RootCommand extends BaseCommand {
             names = "--debug",
             scope = ScopeType.INHERIT,
             description = "Log everything, and print stack traces of errors.")
-    private boolean debug;
+    boolean debug;
 
     private RootCommand(Terminal terminal, Map<String, String> environment, Pipeline pipeline) {
         this.terminal = terminal;
@@ -107,15 +107,6 @@ public final class RootCommand extends BaseCommand {
         throw misused("a command is missing, such as demo or label (flowcut --help lists them)");
     }
 
-    /** Whether everything shall be logged. */
-    boolean debug() {
-        return debug;
-    }
-
-    Pipeline pipeline() {
-        return pipeline;
-    }
-
     synchronized RunTracking tracking() {
         if (tracking == null) {
             tracking = new RunTracking(environment);
@@ -131,7 +122,7 @@ public final class RootCommand extends BaseCommand {
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            Versions versions = new BuildInfo().versions();
+            Versions versions = BuildInfo.versions();
             return new String[] {
                 "flowcut " + versions.flowcut() + " (git " + versions.git() + ")",
                 "Java " + versions.java() + ", OpenCV " + versions.opencv() + ", Temporal SDK " + versions.temporal()

@@ -3,10 +3,9 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.worker.run.StopSignal;
 import java.io.PrintWriter;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,25 +19,26 @@ final class Signals {
     /** What is said at the first signal by whoever runs steps. */
     static final String DRAINING = "stopping; running steps finish their batch (a second signal stops at once)";
 
-    private final StopSignal stop;
-    private final PrintWriter err;
-    private final String announcement;
+    private Signals() {}
 
     /** @param announcement what is said at the first signal */
-    Signals(StopSignal stop, PrintWriter err, String announcement) {
-        this.stop = stop;
-        this.err = err;
-        this.announcement = announcement;
-    }
-
-    void install() {
+    static StopSignal install(PrintWriter err, String announcement) {
+        StopSignal stop = new StopSignal();
+        IntConsumer received = number -> {
+            if (stop.request(number)) {
+                err.println();
+                err.println("flowcut: " + announcement);
+            } else {
+                Runtime.getRuntime().halt(128 + number);
+            }
+        };
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             Object onSignal = Proxy.newProxyInstance(
                     Signals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
                         if (method.getName().equals("handle")) {
-                            received((int) signal.getMethod("getNumber").invoke(arguments[0]));
+                            received.accept((int) signal.getMethod("getNumber").invoke(arguments[0]));
                         }
                         return null;
                     });
@@ -46,21 +46,11 @@ final class Signals {
                 Object one = signal.getConstructor(String.class).newInstance(name);
                 signal.getMethod("handle", signal, handler).invoke(null, one, onSignal);
             }
-        } catch (ClassNotFoundException | NoSuchMethodException | InstantiationException | IllegalAccessException e) {
+        } catch (ReflectiveOperationException e) {
+            // Also for a signal that the runtime reserves, for example under -Xrs.
             log.debug("signals are left to the Java runtime", e);
-        } catch (InvocationTargetException e) {
-            // A signal that the runtime reserves, for example under -Xrs.
-            log.debug("signals are left to the Java runtime", e.getCause());
         }
-    }
-
-    private void received(int number) {
-        if (stop.request(number)) {
-            err.println();
-            err.println("flowcut: " + announcement);
-        } else {
-            Runtime.getRuntime().halt(128 + number);
-        }
+        return stop;
     }
 
     /**
@@ -74,7 +64,7 @@ final class Signals {
 
         private final Duration grace;
         private final PrintWriter err;
-        private Optional<Thread> limit = Optional.empty();
+        private final Thread limit = Daemons.named("grace").newThread(this::end);
         private volatile boolean drained;
 
         /** @param grace from {@link #begin} on */
@@ -83,11 +73,8 @@ final class Signals {
             this.err = err;
         }
 
-        /** The grace period begins. */
         void begin() {
-            Thread thread = Daemons.named("grace").newThread(this::end);
-            limit = Optional.of(thread);
-            thread.start();
+            limit.start();
         }
 
         /** No step depends on this process any more, so that an end at the limit is no failure. */
@@ -111,7 +98,7 @@ final class Signals {
         /** Everything has ended. */
         @Override
         public void close() {
-            limit.ifPresent(Thread::interrupt);
+            limit.interrupt();
         }
     }
 }

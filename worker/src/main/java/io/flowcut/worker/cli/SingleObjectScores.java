@@ -35,45 +35,35 @@ final class SingleObjectScores {
                 .map(clip -> evaluator.evaluate(clip, found.resolve(clip.name())))
                 .toList();
         if (sequences.isEmpty()) {
-            throw badInput(found.toString(), "no folder is named like a sequence of the ground truth");
+            throw badInput(found, "no folder is named like a sequence of the ground truth");
         }
     }
 
-    /** J and F of each sequence, then all figures as means over the sequences. */
-    void print(PrintWriter out) {
-        int width = ALL_SEQUENCES.length();
-        for (Sequence sequence : sequences) {
-            width = Math.max(width, sequence.name().length());
-        }
+    /** J and F of each sequence, then all metrics as means over the sequences. */
+    void print(Terminal terminal) {
+        PrintWriter out = terminal.out();
+        int width = sequences.stream().mapToInt(one -> one.name().length()).reduce(ALL_SEQUENCES.length(), Math::max);
         String name = "%-" + width + "s";
         out.printf(name, "");
         for (Choice choice : Choice.values()) {
             out.printf("  %15s", choice.title());
         }
         out.printf("%n" + name, "sequence");
-        for (int i = 0; i < Choice.values().length; i++) {
-            out.printf("  %7s %7s", "J", "F");
-        }
-        out.println();
+        out.println("  %7s %7s".formatted("J", "F").repeat(Choice.values().length));
         for (Sequence sequence : sequences) {
             out.printf(name, sequence.name());
             for (Choice choice : Choice.values()) {
-                DavisResult.Subject score = sequence.score(choice);
-                out.printf(
-                        Locale.ROOT,
+                double region = sequence.score(choice).region().mean();
+                terminal.printf(
                         "  %7.4f %7.4f",
-                        score.region().mean(),
-                        score.contour().mean());
+                        region, sequence.score(choice).contour().mean());
             }
             out.println();
         }
-        out.printf("%n" + name, ALL_SEQUENCES);
-        means(Choice.FIRST).keySet().forEach(figure -> out.printf(" %8s", figure));
         out.println();
+        terminal.row(name.formatted(ALL_SEQUENCES), 8, means(Choice.FIRST).keySet());
         for (Choice choice : Choice.values()) {
-            out.printf(name, choice.title());
-            means(choice).values().forEach(value -> out.printf(Locale.ROOT, " %8.4f", value));
-            out.println();
+            terminal.row(name.formatted(choice.title()), 8, means(choice).values());
         }
         out.printf("%d of %d sequences scored%n", sequences.size(), truth.size());
     }
@@ -92,7 +82,7 @@ final class SingleObjectScores {
         return metrics;
     }
 
-    /** The figures under their official names: means at the top, then those of each sequence. */
+    /** The metrics under their official names: means at the top, then those of each sequence. */
     Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("sequencesScored", sequences.size());
@@ -117,7 +107,7 @@ final class SingleObjectScores {
         return choice.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Writes the picture of the worst frames. */
+    /** Writes the image of the worst frames. */
     void draw(Path sheet) {
         Path file = sheet.toAbsolutePath().normalize();
         OutputFolder.around(file).write(file.getFileName().toString(), new WorstFrames().process(sequences, found));

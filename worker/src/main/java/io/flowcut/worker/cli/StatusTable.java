@@ -115,10 +115,7 @@ final class StatusTable {
     static String details(JobStatus job) {
         StringBuilder text = new StringBuilder(job.message().isEmpty() ? "" : ", " + job.message());
         if (job.videos() != null) {
-            text.append(", video ")
-                    .append(job.videos().done())
-                    .append('/')
-                    .append(job.videos().total());
+            text.append(", video " + job.videos().done() + "/" + job.videos().total());
         }
         if (job.work() != null) {
             text.append(", ").append(job.work().inWords());

@@ -10,9 +10,7 @@ import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.service.RemoteService;
 import io.temporal.common.Priority;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -108,12 +106,9 @@ final class SubmitCommand extends BaseCommand {
 
     private void print(LabelJob.Submitted job, JobOutput output) {
         if (json.wanted) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("job", job.id());
-            result.put("state", job.state().name().toLowerCase(Locale.ROOT));
-            result.put("videos", job.videos());
-            result.put("output", output.uri());
-            terminal().json(result);
+            record Result(String job, String state, int videos, String output) {}
+            String state = job.state().name().toLowerCase(Locale.ROOT);
+            terminal().json(new Result(job.id(), state, job.videos(), output.uri()));
             return;
         }
         String what = switch (job.state()) {

@@ -3,7 +3,6 @@ package io.flowcut.worker.cli;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.service.RemoteService;
 import io.flowcut.worker.service.ServiceSetup;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.common.WorkerDeploymentVersion;
 import java.util.List;
@@ -16,7 +15,6 @@ import picocli.CommandLine.Parameters;
         description = "Set up a Temporal service for FlowCut.",
         subcommands = {TemporalCommand.Init.class, TemporalCommand.SetCurrent.class})
 final class TemporalCommand extends BaseCommand {
-    /** {@code flowcut temporal init}. */
     @Command(
             name = "init",
             description =
@@ -30,19 +28,18 @@ final class TemporalCommand extends BaseCommand {
         public Integer call() {
             try (RemoteService service = temporal.connect(environment())) {
                 List<String> registered = new ServiceSetup(service.client()).registerSearchAttributes();
-                String where = " in the namespace " + service.connection().namespace();
+                String done = registered.isEmpty()
+                        ? "all search attributes are there already"
+                        : "registered " + String.join(", ", registered);
                 terminal()
-                        .out()
-                        .println(
-                                registered.isEmpty()
-                                        ? "all search attributes are there already" + where
-                                        : "registered " + String.join(", ", registered) + where);
+                        .printf(
+                                "%s in the namespace %s%n",
+                                done, service.connection().namespace());
             }
             return ExitCode.DONE;
         }
     }
 
-    /** {@code flowcut temporal set-current}. */
     @Command(
             name = "set-current",
             description =
@@ -65,18 +62,18 @@ final class TemporalCommand extends BaseCommand {
         public Integer call() {
             FlowCutConfig loaded = config.load(environment());
             WorkerDeploymentVersion own = ServiceSetup.version(loaded.worker())
-                    .orElseThrow(() -> new FlowCutException(
-                            ErrorType.CONFIG, "worker.deployment: is empty; it names the deployment"));
+                    .orElseThrow(() -> FlowCutException.config("worker.deployment: is empty; it names the deployment"));
             WorkerDeploymentVersion version =
                     buildId == null ? own : new WorkerDeploymentVersion(own.getDeploymentName(), buildId);
             List<String> removed;
             try (RemoteService service = temporal.connect(environment())) {
                 removed = new ServiceSetup(service.client()).makeCurrent(version);
             }
+            String also = removed.isEmpty() ? "" : "; removed " + String.join(", ", removed);
             terminal()
-                    .out()
-                    .println(version.getBuildId() + " is the current version of " + version.getDeploymentName()
-                            + (removed.isEmpty() ? "" : "; removed " + String.join(", ", removed)));
+                    .printf(
+                            "%s is the current version of %s%s%n",
+                            version.getBuildId(), version.getDeploymentName(), also);
             return ExitCode.DONE;
         }
     }

@@ -109,9 +109,9 @@ final class TrainCommand extends BaseCommand {
             json.put("state", "done");
             json.put("best", result.best());
             json.put("steps", result.bestRound().model().step());
-            result.bestRound().model().validation().ifPresent(figures -> {
-                json.put("ap50", figures.ap50());
-                json.put("ap", figures.ap());
+            result.bestRound().model().validation().ifPresent(metrics -> {
+                json.put("ap50", metrics.ap50());
+                json.put("ap", metrics.ap());
             });
             json.put("rounds", result.rounds().size());
             json.put("model", result.modelUri());
@@ -123,7 +123,7 @@ final class TrainCommand extends BaseCommand {
     }
 
     private static String line(RoundResult round) {
-        String figures = round.model()
+        String metrics = round.model()
                 .validation()
                 .map(best -> String.format(
                         Locale.ROOT,
@@ -139,7 +139,7 @@ final class TrainCommand extends BaseCommand {
                 round.steps(),
                 round.early() ? " (ended early)" : "",
                 round.model().step(),
-                figures,
+                metrics,
                 round.counts() ? "" : "; not better, left out");
     }
 }

@@ -1,7 +1,6 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,7 +187,7 @@ public final class VideoOptions {
     /** An empty setting would turn a feature off without a word. */
     private static String notBlank(String value, String option) {
         if (value.isBlank()) {
-            throw new FlowCutException(ErrorType.CONFIG, option + ": the value is empty");
+            throw FlowCutException.config(option + ": the value is empty");
         }
         return value;
     }

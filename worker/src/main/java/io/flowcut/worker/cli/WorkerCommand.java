@@ -65,15 +65,13 @@ final class WorkerCommand extends BaseCommand {
     public Integer call() throws InterruptedException {
         FlowCutConfig loaded = config.load(environment());
         Set<WorkerQueue> polled = WorkerQueue.parse(queues);
-        StopSignal stop = new StopSignal();
-        new Signals(stop, terminal().err(), Signals.DRAINING).install();
+        StopSignal stop = Signals.install(terminal().err(), Signals.DRAINING);
         Duration grace =
                 Duration.ofSeconds(Math.max(LEAST_GRACE_SECONDS, loaded.worker().gracePeriod()));
         try (Signals.GraceLimit limit = new Signals.GraceLimit(grace, terminal().err());
                 Observability observability = Observability.start(loaded.metrics(), environment());
                 RemoteService service = temporal.connect(environment(), observability);
-                WorkerProcess worker =
-                        new WorkerProcess(service, loaded, polled, program().pipeline(), observability)) {
+                WorkerProcess worker = new WorkerProcess(service, loaded, polled, program().pipeline, observability)) {
             worker.start();
             if (makeCurrent) {
                 worker.makeCurrent();

@@ -6,16 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.config.Settings;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -74,8 +73,8 @@ public final class ConfigLoader {
         for (String assignment : assignments) {
             int equals = assignment.indexOf('=');
             if (equals < 1) {
-                throw new FlowCutException(
-                        ErrorType.CONFIG, "--set " + assignment + ": expected section.key=value, such as ncut.tau=0.3");
+                throw FlowCutException.config(
+                        "--set " + assignment + ": expected section.key=value, such as ncut.tau=0.3");
             }
             ConfigKey key = schema.require(assignment.substring(0, equals).trim(), "--set");
             given.put(key.key(), key.parse(assignment.substring(equals + 1)));
@@ -95,17 +94,16 @@ public final class ConfigLoader {
         Map<String, Object> given = new LinkedHashMap<>();
         loader.flatten("settings", "", Json.COMPACT.valueToTree(settings), given);
         List<String> allowed = Stream.of(parts)
-                .flatMap(part -> ConfigSchema.keysOf(part).stream())
+                .flatMap(part -> ConfigSchema.values(part).keySet().stream())
+                .map(ConfigKey::key)
                 .toList();
         for (String key : given.keySet()) {
             if (!allowed.contains(key)) {
-                throw new FlowCutException(
-                        ErrorType.CONFIG,
-                        "settings: " + key + " is not for a request; allowed: "
-                                + allowed.stream()
-                                        .map(name -> name.substring(0, name.indexOf('.')))
-                                        .distinct()
-                                        .collect(Collectors.joining(".*, ", "", ".*")));
+                throw FlowCutException.config("settings: " + key + " is not for a request; allowed: "
+                        + allowed.stream()
+                                .map(name -> name.substring(0, name.indexOf('.')))
+                                .distinct()
+                                .collect(Collectors.joining(".*, ", "", ".*")));
             }
         }
         return loader.build(given);
@@ -165,18 +163,17 @@ public final class ConfigLoader {
             content = Files.readAllBytes(file);
             root = mapper.readTree(content);
         } catch (NoSuchFileException e) {
-            throw new FlowCutException(ErrorType.CONFIG, file + ": no such configuration file", e);
+            throw FlowCutException.config(file + ": no such configuration file", e);
         } catch (JsonProcessingException e) {
-            throw new FlowCutException(ErrorType.CONFIG, file + ": not YAML: " + cause(e, content), e);
+            throw FlowCutException.config(file + ": not YAML: " + cause(e, content), e);
         } catch (IOException e) {
-            throw new FlowCutException(ErrorType.CONFIG, file + ": cannot be read: " + e.getMessage(), e);
+            throw FlowCutException.config(file + ": cannot be read: " + e.getMessage(), e);
         }
         if (root.isMissingNode() || root.isNull()) {
             return;
         }
         if (!root.isObject()) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
+            throw FlowCutException.config(
                     file + ": expected sections with keys, such as \"ncut:\" and below it \"tau: 0.3\"");
         }
         flatten(file.toString(), "", root, given);
@@ -229,10 +226,7 @@ public final class ConfigLoader {
     }
 
     private void readEnvironment(Map<String, Object> given) {
-        Map<String, ConfigKey> byVariable = new HashMap<>();
-        for (ConfigKey key : schema.keys()) {
-            byVariable.put(key.environmentName(), key);
-        }
+        Map<String, ConfigKey> byVariable = Maps.uniqueIndex(schema.keys(), ConfigKey::environmentName);
         new TreeMap<>(environment).forEach((variable, value) -> {
             if (!variable.startsWith(ENVIRONMENT_PREFIX)) {
                 return;

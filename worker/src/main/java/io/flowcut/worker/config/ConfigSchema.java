@@ -5,20 +5,17 @@ import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.config.Spelling;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.AddedFields;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * All configuration keys, as the {@link Section} and {@link Setting} annotations of the config records define them, and
@@ -37,12 +34,10 @@ public final class ConfigSchema {
         return List.copyOf(keys.values());
     }
 
-    /** The key of this name, when there is one. */
     public Optional<ConfigKey> find(String key) {
         return Optional.ofNullable(keys.get(key));
     }
 
-    /** Whether a key begins with this section. */
     public boolean hasSection(String section) {
         return keys.values().stream().anyMatch(key -> key.section().equals(section));
     }
@@ -55,27 +50,17 @@ public final class ConfigSchema {
      */
     ConfigKey require(String key, String source) {
         return find(key)
-                .orElseThrow(() -> new FlowCutException(
-                        ErrorType.CONFIG,
-                        source + ": unknown key " + key + "; did you mean " + nearest(key)
-                                + "? (flowcut config lists all keys)"));
+                .orElseThrow(() -> FlowCutException.config(source + ": unknown key " + key + "; did you mean "
+                        + nearest(key) + "? (flowcut config lists all keys)"));
     }
 
     private String nearest(String unknown) {
-        String nearest = "";
-        int least = Integer.MAX_VALUE;
-        for (String key : keys.keySet()) {
+        String name = unknown.substring(unknown.lastIndexOf('.') + 1);
+        return Collections.min(keys.keySet(), Comparator.comparingInt(key -> {
             int distance = Spelling.distance(unknown, key);
             // A right name in the wrong section is nearer than its letters say.
-            if (key.endsWith(unknown.substring(unknown.lastIndexOf('.') + 1))) {
-                distance = Math.min(distance, 1);
-            }
-            if (distance < least) {
-                least = distance;
-                nearest = key;
-            }
-        }
-        return nearest;
+            return key.endsWith(name) ? Math.min(distance, 1) : distance;
+        }));
     }
 
     /** The effective values as sections of keys, for printing and for run.json. */
@@ -93,11 +78,6 @@ public final class ConfigSchema {
             }
         });
         return sections;
-    }
-
-    /** The keys of a part of the configuration, in order. */
-    static Set<String> keysOf(Record part) {
-        return values(part).keySet().stream().map(ConfigKey::key).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     static Map<ConfigKey, Object> values(Record config) {
@@ -132,32 +112,21 @@ public final class ConfigSchema {
     }
 
     static Record rebuild(Record defaults, Map<String, Object> given) {
-        Class<? extends Record> type = defaults.getClass();
-        Section section = type.getAnnotation(Section.class);
-        List<Class<?>> types = new ArrayList<>();
-        List<Object> values = new ArrayList<>();
-        for (RecordComponent component : type.getRecordComponents()) {
+        Section section = defaults.getClass().getAnnotation(Section.class);
+        Map<String, Object> values = new HashMap<>();
+        for (RecordComponent component : defaults.getClass().getRecordComponents()) {
+            String name = component.getName();
             Object value = AddedFields.value(component, defaults);
-            types.add(component.getType());
-            values.add(
+            values.put(
+                    name,
                     section == null
                             ? rebuild((Record) value, given)
-                            : given.getOrDefault(section.value() + "." + component.getName(), value));
+                            : given.getOrDefault(section.value() + "." + name, value));
         }
-        try {
-            Record built =
-                    type.getDeclaredConstructor(types.toArray(Class<?>[]::new)).newInstance(values.toArray());
-            if (section != null) {
-                Settings.check(built);
-            }
-            return built;
-        } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof FlowCutException invalid) {
-                throw invalid;
-            }
-            throw new IllegalStateException(type + " cannot be built", e);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(type + " cannot be built", e);
+        Record built = Settings.with(defaults, values);
+        if (section != null) {
+            Settings.check(built);
         }
+        return built;
     }
 }

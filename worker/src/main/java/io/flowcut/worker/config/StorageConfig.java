@@ -6,12 +6,12 @@ import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 
 /** Where intermediate results are kept, how S3 is reached, and which videos are read. Credentials are none of it. */
@@ -79,7 +79,7 @@ public record StorageConfig(
                 return;
             }
         } catch (IllegalArgumentException e) {
-            throw new FlowCutException(ErrorType.CONFIG, "storage.endpoint: no URL; allowed: " + allowed);
+            throw FlowCutException.config("storage.endpoint: no URL; allowed: " + allowed);
         }
         throw Settings.invalid("storage.endpoint", Redaction.of(endpoint), allowed);
     }
@@ -110,8 +110,7 @@ public record StorageConfig(
      */
     public StorageOptions shared() {
         if (uri.isBlank()) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
+            throw FlowCutException.config(
                     "storage.uri: is empty; with a Temporal service it must name the store that all workers share,"
                             + " such as --set storage.uri=/shared/flowcut");
         }
@@ -130,16 +129,9 @@ public record StorageConfig(
 
     /** The same with the store and scratch in a folder. */
     public StorageConfig in(Path folder) {
-        return new StorageConfig(
-                folder.resolve("artifacts").toString(),
-                endpoint,
-                region,
-                pathStyle,
-                profile,
-                retries,
-                folder.resolve("scratch").toString(),
-                scratchLimit,
-                extraCodecs);
+        String store = folder.resolve("artifacts").toString();
+        return Settings.with(
+                this, Map.of("uri", store, "scratch", folder.resolve("scratch").toString()));
     }
 
     private Path scratchFolder() {

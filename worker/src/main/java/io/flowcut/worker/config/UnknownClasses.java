@@ -55,9 +55,7 @@ public final class UnknownClasses {
             }
             return unknown.map(cause -> cause + ". It is looked for among the objects that move");
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.MISSING_MODEL) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.MISSING_MODEL);
             return Optional.empty();
         }
     }

@@ -10,19 +10,12 @@ import java.util.Locale;
 import javax.imageio.ImageIO;
 
 /** Writes a demo clip as a folder: {@code frames/00000.png} and {@code masks/00000.png}, palette index = object. */
-public final class DemoClipFolder {
-    private final Path folder;
-
-    public DemoClipFolder(Path folder) {
-        this.folder = folder;
-    }
-
-    /** The pictures, an input of {@code label}. */
+public record DemoClipFolder(Path folder) {
+    /** The images, an input of {@code label}. */
     public Path frames() {
         return folder.resolve("frames");
     }
 
-    /** The truth. */
     public Path masks() {
         return folder.resolve("masks");
     }
@@ -41,7 +34,7 @@ public final class DemoClipFolder {
                 Files.write(masks().resolve(name), PalettePng.encode(truth));
             }
         } catch (IOException e) {
-            throw FlowCutException.storage(folder.toString(), "the clip cannot be written: " + e.getMessage(), e);
+            throw FlowCutException.storage(folder, "the clip cannot be written: " + e.getMessage(), e);
         }
     }
 

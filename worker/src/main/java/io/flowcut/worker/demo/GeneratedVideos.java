@@ -23,8 +23,14 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
 
-/** Renders generated clips to {@code frames/VIDEO/00000.png}, and keeps their truth as a labelling run keeps labels. */
-public final class GeneratedVideos {
+/**
+ * Renders generated clips to {@code frames/VIDEO/00000.png}, and keeps their truth as a labelling run keeps labels.
+ *
+ * @param frames folder of all videos
+ * @param storage takes tracks and segments
+ * @param matching which frames become segments
+ */
+public record GeneratedVideos(Path frames, Storage storage, MatchingConfig matching) {
     /**
      * Many clips. No two seeds share a clip, and clip k of seed s is that of {@code flowcut demo --seed}
      * {@code s * 100000 + k}.
@@ -57,21 +63,6 @@ public final class GeneratedVideos {
         String id(int k) {
             return String.format(Locale.ROOT, "seed%d-%05d", seed, k);
         }
-    }
-
-    private final Path frames;
-    private final Storage storage;
-    private final MatchingConfig matching;
-
-    /**
-     * @param frames folder of all videos
-     * @param storage takes tracks and segments
-     * @param matching which frames become segments
-     */
-    public GeneratedVideos(Path frames, Storage storage, MatchingConfig matching) {
-        this.frames = frames;
-        this.storage = storage;
-        this.matching = matching;
     }
 
     /**
@@ -124,7 +115,7 @@ public final class GeneratedVideos {
                     List.of(0),
                     Optional.empty());
         } catch (IOException e) {
-            throw FlowCutException.storage(folder.toString(), "the clip cannot be written: " + e.getMessage(), e);
+            throw FlowCutException.storage(folder, "the clip cannot be written: " + e.getMessage(), e);
         }
     }
 }

@@ -4,33 +4,10 @@ import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.worker.demo.Shake.Similarity;
 
 /** One object of the demo clip: its shape, its texture and its path through the world. */
-final class MovingObject {
-    private final Outline outline;
-    private final TexturePainter.Sketch texture;
-    private final double radius;
-    private final double[] pathX;
-    private final double[] pathY;
-    private final double spin;
-    private final double growth;
-
-    private MovingObject(
-            Outline outline,
-            TexturePainter.Sketch texture,
-            double[] pathX,
-            double[] pathY,
-            double spin,
-            double growth) {
-        this.outline = outline;
-        this.texture = texture;
-        this.radius = outline.radius();
-        this.pathX = pathX;
-        this.pathY = pathY;
-        this.spin = spin;
-        this.growth = growth;
-    }
-
+record MovingObject(
+        Outline outline, TexturePainter.Sketch sketch, double[] pathX, double[] pathY, double spin, double growth) {
     /**
-     * An object of 2 to 8 % of the picture that comes from the direction {@code from} and passes near the meeting point,
+     * An object of 2 to 8 % of the image that comes from the direction {@code from} and passes near the meeting point,
      * where it may occlude others.
      */
     static MovingObject random(
@@ -46,7 +23,7 @@ final class MovingObject {
         double unit = width / 432.0;
         Outline outline = Outline.random(random, random.uniform(0.02, 0.08) * width * height);
         int side = 2 * ((int) (outline.radius() * 1.5) + 4);
-        TexturePainter.Sketch texture = painter.sketch(side, side, 12);
+        TexturePainter.Sketch sketch = painter.sketch(side, side, 12);
         double speed = random.uniform(2.5, 5.5) * unit;
         double velocityX = -speed * StrictMath.cos(from);
         double velocityY = -speed * StrictMath.sin(from);
@@ -65,10 +42,10 @@ final class MovingObject {
             pathX[t] = bounce(targetX + (t - when) * velocityX - sideways * velocityY, border, width - border);
             pathY[t] = bounce(targetY + (t - when) * velocityY + sideways * velocityX, border, height - border);
         }
-        return new MovingObject(outline, texture, pathX, pathY, spin, growth);
+        return new MovingObject(outline, sketch, pathX, pathY, spin, growth);
     }
 
-    /** Reflects a coordinate at the edges, so that the object stays in the picture. */
+    /** Reflects a coordinate at the edges, so that the object stays in the image. */
     private static double bounce(double at, double low, double high) {
         double span = Math.max(high - low, 1);
         double folded = (at - low) % (2 * span);
@@ -80,7 +57,7 @@ final class MovingObject {
 
     /** Paints the texture. This is slow, and most objects that are made are in no clip. */
     Picture texture() {
-        return texture.paint();
+        return sketch.paint();
     }
 
     /**
@@ -88,19 +65,19 @@ final class MovingObject {
      *
      * @param painted its texture
      */
-    void draw(int t, Similarity camera, Picture painted, Picture picture, byte[] labels, byte label) {
+    void draw(int t, Similarity camera, Picture painted, Picture image, byte[] labels, byte label) {
         double centre = (painted.width - 1) / 2.0;
         float[] colour = new float[3];
         Similarity placed = placed(t, camera);
         double scale = placed.scale();
-        visit(placed, picture.width, picture.height, (x, y, objectX, objectY) -> {
+        visit(placed, image.width, image.height, (x, y, objectX, objectY) -> {
             double coverage = 0.5 - outline.signedDistance(objectX, objectY) * scale;
             if (coverage > 0) {
                 painted.sample(objectX + centre, objectY + centre, colour);
-                picture.blend(x, y, Math.min(1, coverage), colour);
+                image.blend(x, y, Math.min(1, coverage), colour);
             }
             if (coverage > 0.5) {
-                labels[y * picture.width + x] = label;
+                labels[y * image.width + x] = label;
             }
         });
     }
@@ -122,7 +99,7 @@ final class MovingObject {
         return outline.area();
     }
 
-    /** A pixel of the picture that the object may touch, and its place in the object. */
+    /** A pixel of the image that the object may touch, and its place in the object. */
     private interface Visitor {
         void visit(int x, int y, double objectX, double objectY);
     }
@@ -133,7 +110,7 @@ final class MovingObject {
 
     private void visit(Similarity placed, int width, int height, Visitor visitor) {
         Similarity toObject = placed.inverse();
-        double reach = radius * placed.scale() + 1;
+        double reach = outline.radius() * placed.scale() + 1;
         int left = (int) Math.max(0, placed.tx() - reach);
         int right = (int) Math.min(width - 1, placed.tx() + reach);
         int top = (int) Math.max(0, placed.ty() - reach);

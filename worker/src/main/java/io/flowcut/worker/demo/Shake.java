@@ -2,25 +2,15 @@ package io.flowcut.worker.demo;
 
 import io.flowcut.activities.base.random.SeededRandom;
 
-/** The motion of the hand-held camera of the demo clip: a smooth random shake and a steady drift. */
-final class Shake {
+/**
+ * The motion of the hand-held camera of the demo clip: a smooth random shake and a steady drift.
+ *
+ * @param curves shift in x and y, rotation and zoom of each frame
+ */
+record Shake(DemoClip.Options options, double[][] curves, double driftX, double driftY) {
     private static final double PIXELS = 6;
     private static final double ANGLE = 0.012;
     private static final int KNOT_FRAMES = 5;
-
-    private final DemoClip.Options options;
-    /** Shift in x and y, rotation and zoom of each frame. */
-    private final double[][] curves;
-
-    private final double driftX;
-    private final double driftY;
-
-    private Shake(DemoClip.Options options, double[][] curves, double driftX, double driftY) {
-        this.options = options;
-        this.curves = curves;
-        this.driftX = driftX;
-        this.driftY = driftY;
-    }
 
     static Shake random(SeededRandom random, DemoClip.Options options) {
         double[][] curves = smoothCurves(random, options.frames(), 4);
@@ -28,7 +18,7 @@ final class Shake {
         return new Shake(options, curves, random.uniform(-1.2, 1.2) * unit, random.uniform(-1.2, 1.2) * unit);
     }
 
-    /** Where the world lies in the picture at time t. */
+    /** Where the world lies in the image at time t. */
     Similarity camera(int t) {
         double unit = options.width() / 432.0;
         double fromMiddle = t - options.frames() / 2.0;

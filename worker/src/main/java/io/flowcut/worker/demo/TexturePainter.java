@@ -26,26 +26,26 @@ final class TexturePainter {
      */
     record Sketch(
             int width, int height, float[][] colours, Noise coarse, Noise fine, List<Stroke> strokes, Noise grain) {
-        /** Paints it; the same picture every time. */
+        /** Paints it; the same image every time. */
         Picture paint() {
-            Picture picture = new Picture(width, height);
+            Picture image = new Picture(width, height);
             float[] blend = coarse.values(width, height);
             float[] detail = fine.values(width, height);
             for (int i = 0; i < width * height; i++) {
                 for (int channel = 0; channel < 3; channel++) {
                     float base = colours[0][channel] * blend[i] + colours[1][channel] * (1 - blend[i]);
-                    picture.values[3 * i + channel] = base + 0.5f * detail[i] * (colours[2][channel] - base);
+                    image.values[3 * i + channel] = base + 0.5f * detail[i] * (colours[2][channel] - base);
                 }
             }
-            strokes.forEach(stroke -> stroke.draw(picture));
+            strokes.forEach(stroke -> stroke.draw(image));
             float[] grains = grain.values(width, height);
             for (int i = 0; i < width * height; i++) {
                 for (int channel = 0; channel < 3; channel++) {
-                    float value = picture.values[3 * i + channel] * (0.88f + 0.24f * grains[i]);
-                    picture.values[3 * i + channel] = Math.min(255, value);
+                    float value = image.values[3 * i + channel] * (0.88f + 0.24f * grains[i]);
+                    image.values[3 * i + channel] = Math.min(255, value);
                 }
             }
-            return picture;
+            return image;
         }
     }
 
@@ -208,12 +208,12 @@ final class TexturePainter {
      */
     private record Stroke(
             double x0, double y0, double x1, double y1, double radius, boolean round, double opacity, float[] colour) {
-        void draw(Picture picture) {
+        void draw(Picture image) {
             double reach = radius + 1;
             int left = (int) Math.max(0, Math.min(x0, x1) - reach);
-            int right = (int) Math.min(picture.width - 1, Math.max(x0, x1) + reach);
+            int right = (int) Math.min(image.width - 1, Math.max(x0, x1) + reach);
             int top = (int) Math.max(0, Math.min(y0, y1) - reach);
-            int bottom = (int) Math.min(picture.height - 1, Math.max(y0, y1) + reach);
+            int bottom = (int) Math.min(image.height - 1, Math.max(y0, y1) + reach);
             double dx = x1 - x0;
             double dy = y1 - y0;
             double length = Math.sqrt(dx * dx + dy * dy);
@@ -229,7 +229,7 @@ final class TexturePainter {
                             : Math.max(beyond, across - radius);
                     double coverage = Math.max(0, Math.min(1, 0.5 - outside));
                     if (coverage > 0) {
-                        picture.blend(x, y, opacity * coverage, colour);
+                        image.blend(x, y, opacity * coverage, colour);
                     }
                 }
             }

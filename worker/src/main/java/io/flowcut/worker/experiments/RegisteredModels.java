@@ -113,7 +113,7 @@ public final class RegisteredModels {
             try {
                 return Json.COMPACT.readValue(content, ModelVersion.class);
             } catch (IOException e) {
-                throw FlowCutException.storage(file.toString(), "is damaged; remove its folder", e);
+                throw FlowCutException.storage(file, "is damaged; remove its folder", e);
             }
         });
     }

@@ -290,7 +290,7 @@ public final class RunTracking {
     public Pushed push(Location out, StorageConfig storage) {
         try (AnyFiles files = new AnyFiles(storage.options(""))) {
             if (files.stat(out).isEmpty()) {
-                throw FlowCutException.badInput(out.toString(), "no such output folder");
+                throw FlowCutException.badInput(out, "no such output folder");
             }
             Pushed pushed = new Pushed(Map.of(), 0, List.of(), List.of());
             if (files.stat(out.resolve(OutputNames.SELF_TRAINING)).isPresent()) {
@@ -413,9 +413,9 @@ public final class RunTracking {
         metrics.put("seconds", summary.seconds());
         metrics.put("framesPerSecond", summary.framesPerSecond());
         metrics(metrics, summary.gpu(), 1);
-        Optional.ofNullable(summary.estimate())
-                .ifPresent(estimate ->
-                        estimate.metrics().forEach((key, value) -> metrics.put(ESTIMATE + "/" + key, value)));
+        if (summary.estimate() != null) {
+            summary.estimate().metrics().forEach((key, value) -> metrics.put(ESTIMATE + "/" + key, value));
+        }
         ClassCounts classes = summary.classes();
         if (classes != null) {
             metrics.put("tracksLeftOut", (double) classes.leftOut());

@@ -7,17 +7,14 @@ import com.uber.m3.tally.Scope;
 import com.uber.m3.tally.ScopeCloseException;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.worker.config.MetricsConfig;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.temporal.common.interceptors.WorkerInterceptor;
 import io.temporal.common.reporter.MicrometerClientStatsReporter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -35,12 +32,12 @@ final class Endpoint implements AutoCloseable {
     /** Prometheus' text format, in the version that the registry writes unless asked for another. */
     private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
 
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final StepMetrics steps = new StepMetrics(registry);
-    private final StoreMetrics store = new StoreMetrics(registry);
+    final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    final StepMetrics steps = new StepMetrics(registry);
+    final StoreMetrics store = new StoreMetrics(registry);
     private final ProcessMetrics process = new ProcessMetrics(registry);
-    private final Readiness readiness = new Readiness();
-    private final Scope scope;
+    final Readiness readiness = new Readiness();
+    final Scope scope;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newFixedThreadPool(2, Daemons.named("flowcut-metrics"));
 
@@ -59,15 +56,14 @@ final class Endpoint implements AutoCloseable {
     private HttpServer listen(MetricsConfig config) {
         InetSocketAddress address = new InetSocketAddress(config.address(), config.port());
         if (address.isUnresolved()) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG, "metrics.address: " + config.address() + " is not an address of this machine");
+            throw FlowCutException.config(
+                    "metrics.address: " + config.address() + " is not an address of this machine");
         }
         HttpServer opened;
         try {
             opened = HttpServer.create(address, 0);
         } catch (IOException e) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
+            throw FlowCutException.config(
                     "metrics.port: cannot listen on " + config.address() + ":" + config.port() + ": " + e.getMessage(),
                     e);
         }
@@ -96,26 +92,6 @@ final class Endpoint implements AutoCloseable {
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
         }
-    }
-
-    Scope scope() {
-        return scope;
-    }
-
-    WorkerInterceptor interceptor() {
-        return steps;
-    }
-
-    StoreMetrics store() {
-        return store;
-    }
-
-    Readiness readiness() {
-        return readiness;
-    }
-
-    void disk(Path folder) {
-        ProcessMetrics.disk(registry, folder);
     }
 
     /** The port, also where the system chose it. */

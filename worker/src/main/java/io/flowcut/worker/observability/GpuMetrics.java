@@ -1,15 +1,16 @@
 package io.flowcut.worker.observability;
 
+import com.google.common.base.Suppliers;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import org.apache.commons.lang3.math.NumberUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,21 +26,13 @@ final class GpuMetrics {
             "--format=csv,noheader,nounits");
 
     private static final Logger log = LoggerFactory.getLogger(GpuMetrics.class);
-    private static final Duration KEPT = Duration.ofSeconds(5);
+    private static final long KEPT_SECONDS = 5;
     private static final long MIB = 1L << 20;
 
     /** One GPU; utilisation is NaN where the GPU does not tell it. */
     record Gpu(String index, double usedBytes, double totalBytes, double utilisation) {}
 
-    private final Supplier<List<Gpu>> reader;
-    private List<Gpu> last = List.of();
-    private long readNanos;
-
-    private GpuMetrics(Supplier<List<Gpu>> reader, List<Gpu> first) {
-        this.reader = reader;
-        last = first;
-        readNanos = System.nanoTime();
-    }
+    private GpuMetrics() {}
 
     /** Shows the GPUs of this machine, if there are any. */
     static void bind(MeterRegistry registry) {
@@ -47,34 +40,26 @@ final class GpuMetrics {
     }
 
     static void bind(MeterRegistry registry, Supplier<List<Gpu>> reader) {
-        List<Gpu> found = reader.get();
-        GpuMetrics metrics = new GpuMetrics(reader, found);
-        for (Gpu gpu : found) {
-            metrics.gauge(registry, Metric.GPU_MEMORY, gpu.index(), "used", Gpu::usedBytes);
-            metrics.gauge(registry, Metric.GPU_MEMORY, gpu.index(), "total", Gpu::totalBytes);
-            Gauge.builder(Metric.GPU_UTILISATION.meterName(), () -> metrics.value(gpu.index(), Gpu::utilisation))
-                    .tag("gpu", gpu.index())
+        Supplier<List<Gpu>> recent = Suppliers.memoizeWithExpiration(reader::get, KEPT_SECONDS, TimeUnit.SECONDS)::get;
+        for (Gpu gpu : recent.get()) {
+            gauge(Metric.GPU_MEMORY, recent, gpu, Gpu::usedBytes)
+                    .tag("kind", "used")
                     .register(registry);
+            gauge(Metric.GPU_MEMORY, recent, gpu, Gpu::totalBytes)
+                    .tag("kind", "total")
+                    .register(registry);
+            gauge(Metric.GPU_UTILISATION, recent, gpu, Gpu::utilisation).register(registry);
         }
     }
 
-    private void gauge(MeterRegistry registry, Metric metric, String gpu, String kind, ToDoubleFunction<Gpu> value) {
-        Gauge.builder(metric.meterName(), () -> value(gpu, value))
-                .tag("gpu", gpu)
-                .tag("kind", kind)
-                .register(registry);
-    }
-
-    private synchronized double value(String index, ToDoubleFunction<Gpu> value) {
-        if (System.nanoTime() - readNanos > KEPT.toNanos()) {
-            last = reader.get();
-            readNanos = System.nanoTime();
-        }
-        return last.stream()
-                .filter(gpu -> gpu.index().equals(index))
+    private static Gauge.Builder<?> gauge(
+            Metric metric, Supplier<List<Gpu>> all, Gpu gpu, ToDoubleFunction<Gpu> value) {
+        Supplier<Number> now = () -> all.get().stream()
+                .filter(one -> one.index().equals(gpu.index()))
                 .mapToDouble(value)
                 .findFirst()
                 .orElse(Double.NaN);
+        return Gauge.builder(metric.meterName(), now).tag("gpu", gpu.index());
     }
 
     private static List<Gpu> read() {
@@ -112,10 +97,6 @@ final class GpuMetrics {
 
     /** What a GPU does not know it answers with {@code [N/A]}. */
     private static double number(String text) {
-        try {
-            return Double.parseDouble(text);
-        } catch (NumberFormatException e) {
-            return Double.NaN;
-        }
+        return NumberUtils.toDouble(text, Double.NaN);
     }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
+import org.apache.commons.lang3.ArrayUtils;
 
 /**
  * Metrics, health and traces of one process. Metrics and health are served over HTTP when {@code metrics.port} is set;
@@ -74,21 +75,14 @@ public final class Observability implements AutoCloseable {
 
     /** Lets the connection count its calls. */
     public WorkflowServiceStubsOptions.Builder configure(WorkflowServiceStubsOptions.Builder options) {
-        endpoint.ifPresent(on -> options.setMetricsScope(on.scope()));
+        endpoint.ifPresent(on -> options.setMetricsScope(on.scope));
         return options;
     }
 
     /** Lets the client begin traces; call it after the options' own interceptors were set. */
     public WorkflowClientOptions.Builder configure(WorkflowClientOptions.Builder options) {
-        tracing.ifPresent(on -> {
-            List<WorkflowClientInterceptor> all = new ArrayList<>();
-            WorkflowClientInterceptor[] given = options.build().getInterceptors();
-            if (given != null) {
-                all.addAll(List.of(given));
-            }
-            all.add(on.clientInterceptor());
-            options.setInterceptors(all.toArray(WorkflowClientInterceptor[]::new));
-        });
+        tracing.ifPresent(on -> options.setInterceptors(ArrayUtils.<WorkflowClientInterceptor>addAll(
+                options.build().getInterceptors(), on.clientInterceptor())));
         return options;
     }
 
@@ -96,7 +90,7 @@ public final class Observability implements AutoCloseable {
     public List<WorkerInterceptor> workerInterceptors() {
         List<WorkerInterceptor> ours = new ArrayList<>();
         tracing.ifPresent(on -> ours.add(on.workerInterceptor()));
-        endpoint.ifPresent(on -> ours.add(on.interceptor()));
+        endpoint.ifPresent(on -> ours.add(on.steps));
         return ours;
     }
 
@@ -107,14 +101,14 @@ public final class Observability implements AutoCloseable {
      * @param check says what is wrong, or throws; runs on a thread of its own every few seconds
      */
     public void require(String name, Supplier<Optional<String>> check) {
-        endpoint.ifPresent(on -> on.readiness().add(name, check));
+        endpoint.ifPresent(on -> on.readiness.add(name, check));
     }
 
     /** Makes readiness depend on the room on the disk of this folder, and shows it. */
     void requireDisk(Path folder, long leastMebibytes) {
         endpoint.ifPresent(on -> {
-            on.disk(folder);
-            on.readiness().add("disk " + folder, () -> {
+            ProcessMetrics.disk(on.registry, folder);
+            on.readiness.add("disk " + folder, () -> {
                 long free = ProcessMetrics.free(folder) / MIB;
                 return free >= leastMebibytes
                         ? Optional.empty()
@@ -125,12 +119,12 @@ public final class Observability implements AutoCloseable {
 
     /** From now on the process is not ready: it stops. */
     public void draining() {
-        endpoint.ifPresent(on -> on.readiness().drain());
+        endpoint.ifPresent(on -> on.readiness.drain());
     }
 
     /** Counts what goes in and out of storage. */
     public StorageListener storage() {
-        return endpoint.<StorageListener>map(Endpoint::store).orElse(StorageListener.NONE);
+        return endpoint.<StorageListener>map(on -> on.store).orElse(StorageListener.NONE);
     }
 
     /** Makes readiness depend on an answer of the store, and on the room where it writes on this machine. */

@@ -7,10 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -36,10 +34,9 @@ final class Readiness implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(Daemons.named("flowcut-readiness"));
     private volatile Round last = new Round(Map.of("start", "the first checks have not ended"), System.nanoTime());
     private volatile boolean draining;
-    private volatile Future<?> next = CompletableFuture.completedFuture(null);
 
     void start(Duration every) {
-        next = timer.schedule(() -> rounds(every), 0, TimeUnit.MILLISECONDS);
+        timer.execute(() -> rounds(every));
     }
 
     /** Runs the checks, and again after a while until the timer is shut down. */
@@ -47,7 +44,7 @@ final class Readiness implements AutoCloseable {
         round();
         Duration pause = last.troubles().isEmpty() || every.compareTo(SOON) < 0 ? every : SOON;
         if (!timer.isShutdown()) {
-            next = timer.schedule(() -> rounds(every), pause.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = timer.schedule(() -> rounds(every), pause.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -95,7 +92,6 @@ final class Readiness implements AutoCloseable {
 
     @Override
     public void close() {
-        next.cancel(true);
         timer.shutdownNow();
     }
 }

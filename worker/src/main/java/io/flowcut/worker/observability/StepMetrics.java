@@ -3,6 +3,7 @@ package io.flowcut.worker.observability;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.error.RetryPolicy;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
@@ -13,23 +14,19 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.client.ActivityCanceledException;
 import io.temporal.client.ActivityCompletionException;
-import io.temporal.common.interceptors.ActivityInboundCallsInterceptor;
-import io.temporal.common.interceptors.ActivityInboundCallsInterceptorBase;
-import io.temporal.common.interceptors.WorkerInterceptorBase;
+import io.temporal.common.interceptors.ActivityInboundCallsInterceptor.ActivityOutput;
 import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.CanceledFailure;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the activities of this process did. It sees every activity of a worker pass, so that the activities themselves
  * need not know of metrics.
  */
-final class StepMetrics extends WorkerInterceptorBase {
-    /** A worker that stops gives its work back by a failure of this type. */
-    private static final String STOPPING = "WorkerStopping";
-
+final class StepMetrics extends AroundActivities {
     private final MeterRegistry registry;
     private final AtomicInteger inWork = new AtomicInteger();
 
@@ -39,33 +36,21 @@ final class StepMetrics extends WorkerInterceptorBase {
     }
 
     @Override
-    public ActivityInboundCallsInterceptor interceptActivity(ActivityInboundCallsInterceptor next) {
-        return new ActivityInboundCallsInterceptorBase(next) {
-            private String type = "unknown";
-
-            @Override
-            public void init(ActivityExecutionContext context) {
-                type = context.getInfo().getActivityType();
-                super.init(context);
-            }
-
-            @Override
-            public ActivityOutput execute(ActivityInput input) {
-                long start = System.nanoTime();
-                begun();
-                Throwable thrown = null;
-                try {
-                    ActivityOutput output = super.execute(input);
-                    note(input.getArguments(), output.getResult());
-                    return output;
-                } catch (RuntimeException | Error e) {
-                    thrown = e;
-                    throw e;
-                } finally {
-                    ended(type, thrown, Duration.ofNanos(System.nanoTime() - start));
-                }
-            }
-        };
+    protected ActivityOutput around(
+            ActivityExecutionContext context, Object[] arguments, Supplier<ActivityOutput> activity) {
+        long start = System.nanoTime();
+        begun();
+        Throwable thrown = null;
+        try {
+            ActivityOutput output = activity.get();
+            note(arguments, output.getResult());
+            return output;
+        } catch (RuntimeException | Error e) {
+            thrown = e;
+            throw e;
+        } finally {
+            ended(context.getInfo().getActivityType(), thrown, Duration.ofNanos(System.nanoTime() - start));
+        }
     }
 
     void begun() {
@@ -96,7 +81,7 @@ final class StepMetrics extends WorkerInterceptorBase {
 
     private static String outcome(Throwable thrown) {
         if (thrown instanceof ApplicationFailure failure) {
-            return failure.getType().equals(STOPPING) ? "interrupted" : "failed";
+            return failure.getType().equals(RetryPolicy.WORKER_STOPPING) ? "interrupted" : "failed";
         }
         if (thrown instanceof StepStoppedException stopped) {
             return stopped.reason() == StepStoppedException.Reason.CANCELLED ? "cancelled" : "interrupted";

@@ -7,6 +7,7 @@ import io.temporal.opentracing.OpenTracingClientInterceptor;
 import io.temporal.opentracing.OpenTracingOptions;
 import io.temporal.opentracing.OpenTracingWorkerInterceptor;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -17,9 +18,8 @@ import java.util.Optional;
  */
 final class Tracing implements AutoCloseable {
     /** Any of them says that somebody wants traces. */
-    private static final String[] WANTED = {
-        "OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_TRACES_EXPORTER"
-    };
+    private static final List<String> WANTED =
+            List.of("OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_TRACES_EXPORTER");
 
     private final OpenTelemetrySdk sdk;
     private final OpenTracingOptions options;
@@ -60,12 +60,8 @@ final class Tracing implements AutoCloseable {
                 || environment.getOrDefault("OTEL_TRACES_EXPORTER", "").equals("none")) {
             return false;
         }
-        for (String variable : WANTED) {
-            if (!environment.getOrDefault(variable, "").isBlank()) {
-                return true;
-            }
-        }
-        return false;
+        return WANTED.stream()
+                .anyMatch(name -> !environment.getOrDefault(name, "").isBlank());
     }
 
     OpenTracingClientInterceptor clientInterceptor() {

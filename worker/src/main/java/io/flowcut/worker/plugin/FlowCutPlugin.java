@@ -7,7 +7,6 @@ import io.flowcut.worker.service.ApplicationWorkers;
 import io.flowcut.worker.service.EncryptingCodec;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.worker.service.WorkerQueue;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.client.WorkflowClientOptions;
 import io.temporal.common.SimplePlugin;
@@ -21,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import org.apache.commons.lang3.ArrayUtils;
 
 /**
  * Makes the workers of an application do FlowCut's work beside their own: given to a client, or to one worker factory, it
@@ -67,15 +66,13 @@ public final class FlowCutPlugin extends SimplePlugin {
     @Override
     public void configureWorkerFactory(WorkerFactoryOptions.Builder builder) {
         if (workers.isPresent()) {
-            throw new FlowCutException(ErrorType.CONFIG, "a FlowCutPlugin serves one worker factory; make another one");
+            throw FlowCutException.config("a FlowCutPlugin serves one worker factory; make another one");
         }
         ApplicationWorkers opened =
                 new ApplicationWorkers(config, new RequestPipeline(new StandardPipeline(environment), environment));
         workers = Optional.of(opened);
-        WorkerInterceptor[] others = builder.build().getWorkerInterceptors();
-        builder.setWorkerInterceptors(Stream.concat(
-                        Stream.of(others == null ? new WorkerInterceptor[0] : others), opened.interceptors().stream())
-                .toArray(WorkerInterceptor[]::new));
+        WorkerInterceptor[] own = opened.interceptors().toArray(WorkerInterceptor[]::new);
+        builder.setWorkerInterceptors(ArrayUtils.addAll(builder.build().getWorkerInterceptors(), own));
     }
 
     @Override

@@ -8,14 +8,9 @@ import java.util.Properties;
 
 /** What the build wrote down about itself. */
 public final class BuildInfo {
-    private final Properties properties = new Properties();
+    private BuildInfo() {}
 
-    public BuildInfo() {
-        load("/io/flowcut/worker/build.properties");
-        load("/io/flowcut/worker/git.properties");
-    }
-
-    private void load(String resource) {
+    private static void load(String resource, Properties properties) {
         try (InputStream in = BuildInfo.class.getResourceAsStream(resource)) {
             // Built outside a checkout there is no git.properties.
             if (in != null) {
@@ -27,7 +22,10 @@ public final class BuildInfo {
     }
 
     /** The versions that stand in run.json and behind {@code --version}. */
-    public Versions versions() {
+    public static Versions versions() {
+        Properties properties = new Properties();
+        load("/io/flowcut/worker/build.properties", properties);
+        load("/io/flowcut/worker/git.properties", properties);
         String commit = properties.getProperty("git.commit.id.abbrev", "unknown");
         boolean dirty = Boolean.parseBoolean(properties.getProperty("git.dirty", "false"));
         return new Versions(

@@ -39,10 +39,8 @@ final class EarlierImages {
                 }
                 matched = next == DATA.charAt(matched) ? matched + 1 : next == '<' ? 1 : 0;
             }
-            Data data = Json.COMPACT
-                    .readerFor(Data.class)
+            Data data = Json.complete(Data.class)
                     .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
                     .readValue(in);
             if (data.summary().startedAt().equals(run.startedAt())
                     && data.summary().digests().inputs().equals(run.digests().inputs())) {

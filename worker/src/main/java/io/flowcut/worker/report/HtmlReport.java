@@ -42,8 +42,12 @@ import java.util.function.Function;
  * Writes one page that holds everything it shows: images as data URIs, masks as run lengths, style and script inline.
  * It is written frame by frame, so memory does not grow with the run; the number of images is bounded, evenly spread
  * over the videos and their frames.
+ *
+ * @param opener opens the frames of a video
+ * @param checked says what people corrected in a video
  */
-public final class HtmlReport {
+public record HtmlReport(
+        Function<VideoInfo, FrameSource> opener, Function<VideoInfo, Corrections> checked, StepProgress progress) {
     /** Images that one page holds at most; about 30 KiB each. */
     static final int MAX_IMAGES = 1200;
 
@@ -62,24 +66,8 @@ public final class HtmlReport {
     /** Longer side of an image on the page, in pixels. */
     public static final int SIDE = 640;
 
-    private final Function<VideoInfo, FrameSource> opener;
-    private final Function<VideoInfo, Corrections> checked;
-    private final StepProgress progress;
-    private final ObjectMapper json;
-
-    /**
-     * @param opener opens the frames of a video
-     * @param checked says what people corrected in a video
-     */
-    public HtmlReport(
-            Function<VideoInfo, FrameSource> opener, Function<VideoInfo, Corrections> checked, StepProgress progress) {
-        this.progress = progress;
-        this.opener = opener;
-        this.checked = checked;
-        JsonFactory factory = new JsonFactory();
-        factory.setCharacterEscapes(new ScriptSafeEscapes());
-        this.json = new ObjectMapper(factory);
-    }
+    private static final ObjectMapper JSON =
+            new ObjectMapper(new JsonFactory().setCharacterEscapes(new ScriptSafeEscapes()));
 
     /**
      * Writes {@code report.html} into the output folder of a run: a reader sees the old page or the new one. Beside it comes
@@ -102,7 +90,7 @@ public final class HtmlReport {
             }
             return Files.move(temporary, page, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            throw FlowCutException.storage(page.toString(), "cannot write the report: " + e.getMessage(), e);
+            throw FlowCutException.storage(page, "cannot write the report: " + e.getMessage(), e);
         } finally {
             temporary.toFile().delete();
         }
@@ -119,7 +107,7 @@ public final class HtmlReport {
                         script("dom.js", "masks.js", "names.js", "zoom.js", "timeline.js", "player.js", "report.js"));
         int data = template.indexOf("@@DATA@@");
         writer.write(template, 0, data);
-        JsonGenerator out = json.getFactory().createGenerator(writer);
+        JsonGenerator out = JSON.getFactory().createGenerator(writer);
         out.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
         ContactSheet sheet = writeData(out, folder, summary, videos, store);
         out.flush();
@@ -136,8 +124,7 @@ public final class HtmlReport {
         int[] histogram = new int[HISTOGRAM_BINS];
         EarlierImages earlier = new EarlierImages(folder.resolve(OutputNames.REPORT), summary);
         out.writeStartObject();
-        out.writeFieldName("summary");
-        json.writeValue(out, summary.listing(MAX_LISTED));
+        out.writeObjectField("summary", summary.listing(MAX_LISTED));
         if (summary.estimate() != null) {
             out.writeStringField("estimate", summary.estimate().text());
         }
@@ -169,13 +156,8 @@ public final class HtmlReport {
             number++;
         }
         out.writeEndArray();
-        out.writeFieldName("histogram");
-        out.writeArray(histogram, 0, histogram.length);
-        out.writeArrayFieldStart("notes");
-        for (String note : notes(labelled, shown, unlisted)) {
-            out.writeString(note);
-        }
-        out.writeEndArray();
+        out.writeObjectField("histogram", histogram);
+        out.writeObjectField("notes", notes(labelled, shown, unlisted));
         out.writeEndObject();
         return sheet;
     }

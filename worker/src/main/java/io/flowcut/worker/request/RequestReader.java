@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.activities.base.storage.Json;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.stream.Collectors;
 import org.apache.commons.lang3.exception.ExceptionUtils;
@@ -34,8 +33,7 @@ final class RequestReader {
             return known;
         }
         if (cause instanceof UnrecognizedPropertyException unknown) {
-            return new FlowCutException(
-                    ErrorType.CONFIG,
+            return FlowCutException.config(
                     unknown.getPropertyName() + ": unknown; a request may have "
                             + unknown.getKnownPropertyIds().stream()
                                     .map(String::valueOf)
@@ -47,8 +45,7 @@ final class RequestReader {
                         && !mapping.getPath().isEmpty()
                 ? mapping.getPath().get(0).getFieldName()
                 : "request";
-        return new FlowCutException(
-                ErrorType.CONFIG,
+        return FlowCutException.config(
                 place
                         + ": not of the right kind; expected such as {\"inputs\": [\"/videos\"], \"output\": \"/labels\"}",
                 thrown);

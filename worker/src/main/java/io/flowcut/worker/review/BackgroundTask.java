@@ -1,5 +1,6 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.workflows.error.FlowCutException;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,8 +23,7 @@ final class BackgroundTask implements AutoCloseable {
 
     /** @param failure what a failure means, such as "the labels cannot be written" */
     BackgroundTask(String name, String failure, Runnable task) {
-        thread = new Thread(() -> repeat(failure, task), "flowcut-" + name);
-        thread.setDaemon(true);
+        thread = Daemons.named("flowcut-" + name).newThread(() -> repeat(failure, task));
     }
 
     void start() {

@@ -106,10 +106,7 @@ final class OpenLabels {
         // Taken first, so that a change during the reading is noticed later.
         Stamps stamps = new Stamps(storage.files(), output.root());
         CorrectedOutput.Start start = output.start();
-        Map<String, VideoResult> videos = new LinkedHashMap<>();
-        new Outcomes(storage.artifacts())
-                .labelled(start.found())
-                .forEach(video -> videos.put(video.info().source().videoId(), video));
+        Map<String, VideoResult> videos = new Outcomes(storage.artifacts()).byId(start.found());
         List<String> classes = videos.values().stream()
                 .flatMap(video -> video.naming().stream())
                 .findFirst()

@@ -12,6 +12,7 @@ import io.flowcut.worker.review.QueuedObject.State;
 import io.flowcut.worker.review.QueuedObject.Status;
 import io.flowcut.worker.review.QueuedObject.Stored;
 import io.flowcut.worker.run.WaitingObjects;
+import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -96,7 +97,6 @@ final class Propagations implements AutoCloseable {
         task.start();
     }
 
-    /** Puts an object at the end of the queue. */
     QueuedObject add(Marked marked, ClickTool.Answer answer) {
         synchronized (labels) {
             return add(new Stored(

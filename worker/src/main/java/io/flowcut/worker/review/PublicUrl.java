@@ -1,6 +1,5 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -39,8 +38,8 @@ public record PublicUrl(String origin, String host, String path) {
 
     /** The text is not repeated, since it may hold a password. */
     private static FlowCutException refused(String why) {
-        return new FlowCutException(
-                ErrorType.CONFIG, "--public-url: " + why + "; expected an address such as https://example.org/review");
+        return FlowCutException.config(
+                "--public-url: " + why + "; expected an address such as https://example.org/review");
     }
 
     public boolean isEncrypted() {

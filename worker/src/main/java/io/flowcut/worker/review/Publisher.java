@@ -4,6 +4,7 @@ import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.worker.run.CorrectedOutput.Report;
 import io.flowcut.worker.run.FolderInUse;
+import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.video.VideoInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -115,9 +116,8 @@ final class Publisher implements AutoCloseable {
         edited.add(NO_VIDEO);
     }
 
-    @SuppressWarnings(
-            "ReferenceEquality") // Each reading of the folder needs its journal, since whoever changed it removed the
-    // last.
+    // Each reading of the folder needs its journal, since whoever changed it removed the last.
+    @SuppressWarnings("ReferenceEquality")
     private void journal(CorrectedOutput.Writer open) {
         if (journalled != seen) {
             // A journal that this process did not write is that of a review that was killed.

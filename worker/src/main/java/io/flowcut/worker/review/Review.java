@@ -13,6 +13,7 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.ModelsConfig;
 import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
@@ -198,7 +199,7 @@ final class Review implements AutoCloseable {
         OpenVideo video = labels.video(request.prompt().video());
         return clicking.during(() -> urgently(() -> clicks.mask(video, request.prompt(), request.quick())))
                 .map(answer -> new Mask(answer.id(), video.section().runs(answer.mask()), answer.rough()))
-                .orElse(new Mask("", new int[0], false));
+                .orElse(new Mask("", new int[0], /* rough= */ false));
     }
 
     Queued propagate(Marked.Request request) {

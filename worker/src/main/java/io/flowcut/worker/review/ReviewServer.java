@@ -5,7 +5,6 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.CorrectedOutput;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -83,8 +82,7 @@ public final class ReviewServer implements AutoCloseable {
             }
             throw e instanceof RuntimeException known
                     ? known
-                    : new FlowCutException(
-                            ErrorType.CONFIG,
+                    : FlowCutException.config(
                             "cannot listen on " + host + ":" + port + ": "
                                     + Objects.requireNonNullElse(e.getCause(), e)
                                             .getMessage(),

@@ -19,14 +19,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Draws the {@link Sample} of an output, and takes the verdicts on it. Thread-safe. */
-final class Sampler {
+record Sampler(OpenLabels labels, Publisher publisher) {
     /** With so many, the interval of the precision is at most 5 points to each side. */
     private static final int TRACKS = 400;
 
     private static final int FRAMES = 200;
-
-    private final OpenLabels labels;
-    private final Publisher publisher;
 
     /**
      * A sample as the page shows it.
@@ -48,11 +45,6 @@ final class Sampler {
      * @param faults 1 for a wrong track, the missed objects of a frame, or -1 to take a verdict back
      */
     record Verdict(boolean frame, int position, int number, int faults) {}
-
-    Sampler(OpenLabels labels, Publisher publisher) {
-        this.labels = labels;
-        this.publisher = publisher;
-    }
 
     Optional<Shown> shown() {
         synchronized (labels) {

@@ -6,6 +6,7 @@ import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.worker.review.VideoCard.TrackCard;
+import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
 import java.time.Duration;

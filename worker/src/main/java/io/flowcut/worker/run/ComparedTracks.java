@@ -1,7 +1,5 @@
 package io.flowcut.worker.run;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -10,7 +8,6 @@ import io.flowcut.activities.evaluation.LabelChanges.Matched;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +31,7 @@ public final class ComparedTracks {
     record Line(String videoId, String found, String change, List<Matched> tracks) {
         static Line of(VideoResult video, String change, List<Matched> all) {
             return new Line(
-                    video.info().source().videoId(),
+                    video.videoId(),
                     video.tracks().sha256(),
                     change,
                     all.stream().filter(track -> track.unmatched() > 0).toList());
@@ -45,18 +42,13 @@ public final class ComparedTracks {
     public ComparedTracks(FileSystem files, Location output, Map<String, VideoResult> labelled) {
         Location file = output.resolve(OutputNames.COMPARED);
         files.open(file).ifPresent(opened -> {
-            try (InputStream in = opened;
-                    MappingIterator<Line> lines = Json.COMPACT
-                            .readerFor(Line.class)
-                            .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                            .readValues(in)) {
-                while (lines.hasNextValue()) {
-                    Line line = lines.nextValue();
+            try {
+                Json.readLines(opened, Line.class, line -> {
                     VideoResult video = labelled.get(line.videoId());
                     if (video != null && video.tracks().sha256().equals(line.found())) {
                         videos.put(line.videoId(), line);
                     }
-                }
+                });
             } catch (IOException e) {
                 // The labels can be reviewed without it.
                 LOG.warn("{}: damaged; flowcut self-train writes it again", file);

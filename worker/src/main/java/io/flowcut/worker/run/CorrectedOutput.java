@@ -99,7 +99,7 @@ public final class CorrectedOutput {
     public Start start() {
         return read(journal, Start.class).orElseGet(() -> {
             Location file = root.resolve(OutputNames.SUMMARY);
-            JsonNode summary = read(file, JsonNode.class).orElseThrow(() -> badInput(file.toString(), "no such file"));
+            JsonNode summary = read(file, JsonNode.class).orElseThrow(() -> badInput(file, "no such file"));
             return new Start(
                     summary,
                     new StoredLabels(storage)
@@ -116,7 +116,7 @@ public final class CorrectedOutput {
             try {
                 return Json.COMPACT.readValue(content, type);
             } catch (IOException e) {
-                throw badInput(file.toString(), "not that of flowcut label: " + e.getMessage());
+                throw badInput(file, "not that of flowcut label: " + e.getMessage());
             }
         });
     }
@@ -141,7 +141,7 @@ public final class CorrectedOutput {
             VideoIndex.open(video.info(), storage).close();
             Location place = Location.of(video.info().source().uri());
             if (storage.files().stat(place).isEmpty()) {
-                throw badInput(place.toString(), "the video is gone since it was probed");
+                throw badInput(place, "the video is gone since it was probed");
             }
         }
     }
@@ -202,13 +202,7 @@ public final class CorrectedOutput {
                     .filter(warning -> warning.contains(OutputNames.ANNOTATIONS))
                     .map(warning -> warning.split(": ", 2)[0])
                     .toList();
-            write(
-                    start,
-                    checked,
-                    changed,
-                    changed.or(video -> warned.contains(video.info().source().videoId())),
-                    report,
-                    replacing);
+            write(start, checked, changed, changed.or(video -> warned.contains(video.videoId())), report, replacing);
         }
 
         private void write(
@@ -236,8 +230,7 @@ public final class CorrectedOutput {
                                         output,
                                         earlierMask,
                                         frames -> {});
-                        masks.add(
-                                OutputNames.MASKS + "/" + video.info().source().videoId());
+                        masks.add(OutputNames.MASKS + "/" + video.videoId());
                     }
                 }
                 EarlierLabels earlier = new EarlierLabels(storage, root, start.found(), checked, assembled);

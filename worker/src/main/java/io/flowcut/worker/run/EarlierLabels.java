@@ -90,28 +90,20 @@ final class EarlierLabels {
             try (InputStream in = opened.get()) {
                 in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             } catch (IOException e) {
-                throw FlowCutException.storage(root.resolve(name).toString(), "cannot be read: " + e.getMessage(), e);
+                throw FlowCutException.storage(root.resolve(name), "cannot be read: " + e.getMessage(), e);
             }
         }
         return Sha256.finish(digest);
     }
 
     private Map<String, VideoResult> byId(ArtifactRef outcomes) {
-        Map<String, VideoResult> videos = new HashMap<>();
         try {
-            new Outcomes(store).labelled(outcomes).forEach(video -> videos.put(id(video), video));
-            return videos;
+            return new Outcomes(store).byId(outcomes);
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.LOST_ARTIFACT) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.LOST_ARTIFACT);
             // The store has forgotten the earlier run, so all videos are written.
             return Map.of();
         }
-    }
-
-    private static String id(VideoResult video) {
-        return video.info().source().videoId();
     }
 
     private static VideoResult with(VideoResult video, VideoResult counts, ArtifactRef tracks, ArtifactRef segments) {
@@ -132,7 +124,8 @@ final class EarlierLabels {
     void leaveOut(CheckedTracks checked) {
         if (!kept.isEmpty()) {
             ArtifactRef none = JsonLines.store(store, List.of());
-            checked.standIn(video -> Optional.ofNullable(kept.get(id(video))).map(one -> with(one, one, none, none)));
+            checked.standIn(
+                    video -> Optional.ofNullable(kept.get(video.videoId())).map(one -> with(one, one, none, none)));
         }
     }
 
@@ -148,9 +141,10 @@ final class EarlierLabels {
             return staged;
         }
         Outcomes outcomes = new Outcomes(store);
-        ArtifactRef corrected = outcomes.replace(staged.outcomes(), video -> Optional.ofNullable(kept.get(id(video))));
+        ArtifactRef corrected =
+                outcomes.replace(staged.outcomes(), video -> Optional.ofNullable(kept.get(video.videoId())));
         List<String> ids = new ArrayList<>();
-        outcomes.labelled(corrected).forEach(video -> ids.add(id(video)));
+        outcomes.labelled(corrected).forEach(video -> ids.add(video.videoId()));
         MessageDigest digest = Sha256.begin();
         Location staging = Location.of(request.output());
         Map<String, Long> tracks = splice(OutputNames.ANNOTATIONS, staging, ids, digest);
@@ -192,11 +186,11 @@ final class EarlierLabels {
             draft.commit();
             return counts;
         } catch (IOException e) {
-            throw FlowCutException.storage(root.resolve(name).toString(), "cannot be written: " + e.getMessage(), e);
+            throw FlowCutException.storage(root.resolve(name), "cannot be written: " + e.getMessage(), e);
         }
     }
 
     private InputStream open(Location file) {
-        return files.open(file).orElseThrow(() -> FlowCutException.storage(file.toString(), "missing", null));
+        return files.open(file).orElseThrow(() -> FlowCutException.storage(file, "missing", null));
     }
 }

@@ -30,19 +30,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
-/** Writes generated clips as a label output whose labels are the truth, with the frames in {@code frames/VIDEO}. */
-public final class GenerateRun {
+/**
+ * Writes generated clips as a label output whose labels are the truth, with the frames in {@code frames/VIDEO}.
+ *
+ * @param finished told how many clips are done, from several threads
+ */
+public record GenerateRun(IntConsumer finished) {
     /** What {@code labelledBy} says of true labels. */
     public static final String TRUTH = "truth";
 
     private static final String FRAMES = "frames";
-
-    private final IntConsumer finished;
-
-    /** @param finished told how many clips are done, from several threads */
-    public GenerateRun(IntConsumer finished) {
-        this.finished = finished;
-    }
 
     /**
      * Writes all of it.
@@ -55,7 +52,7 @@ public final class GenerateRun {
         Instant started = Instant.now();
         if (Files.exists(out.resolve(FRAMES)) || Files.exists(out.resolve(OutputNames.SUMMARY))) {
             throw FlowCutException.storage(
-                    out.toString(), "holds frames or a run already; name another folder", new IOException("in use"));
+                    out, "holds frames or a run already; name another folder", new IOException("in use"));
         }
         try (RunFolder folder = RunFolder.open(out.toString(), config.storage());
                 Storage storage = new Storage(config.storage().options(Job.defaultStore(out.toString())));

@@ -17,20 +17,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Takes tracks that people corrected into an output folder, and writes its labels anew. */
-public final class ImportRun {
-    private final FlowCutConfig config;
-    private final String out;
-
-    /**
-     * @param config says where the artifacts lie
-     * @param out output folder of a labelling, or {@code s3://bucket/prefix}
-     */
-    public ImportRun(FlowCutConfig config, String out) {
-        this.config = config;
-        this.out = out;
-    }
-
+/**
+ * Takes tracks that people corrected into an output folder, and writes its labels anew.
+ *
+ * @param config says where the artifacts lie
+ * @param out output folder of a labelling, or {@code s3://bucket/prefix}
+ */
+public record ImportRun(FlowCutConfig config, String out) {
     /** A video of the file, and how it was corrected. */
     public record Imported(String video, CvatImport.Result changes) {}
 
@@ -56,10 +49,7 @@ public final class ImportRun {
             CorrectedOutput.Start start = output.start();
             CheckedTracks checked = output.corrections(start);
             ArtifactStore store = storage.artifacts();
-            Map<String, VideoResult> videos = new TreeMap<>();
-            new Outcomes(store)
-                    .labelled(start.found())
-                    .forEach(video -> videos.put(video.info().source().videoId(), video));
+            Map<String, VideoResult> videos = new TreeMap<>(new Outcomes(store).byId(start.found()));
             // An export has the names that a model or a person gave.
             boolean named =
                     videos.values().stream().anyMatch(video -> video.naming().isPresent())

@@ -280,8 +280,7 @@ public final class Job {
         }
         boolean waiting = status.stage().equals(JobStatus.WAITING);
         if (waiting && !service.durable()) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
+            throw FlowCutException.config(
                     "no other worker can join this run, which " + status.message() + "; use a newer FlowCut");
         }
         if (waiting || status.message().isEmpty()) {

@@ -7,7 +7,6 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
@@ -33,7 +32,7 @@ public record JobOutput(Location place) {
         try {
             return new JobOutput(Location.of(out));
         } catch (FlowCutException e) {
-            throw new FlowCutException(ErrorType.CONFIG, "--out: " + e.getMessage(), e);
+            throw FlowCutException.config("--out: " + e.getMessage(), e);
         }
     }
 
@@ -53,7 +52,6 @@ public record JobOutput(Location place) {
         return job.equals(owner(files));
     }
 
-    /** Whether labels lie in it. */
     boolean hasLabels(FileSystem files) {
         return files.stat(place.resolve(OutputNames.ANNOTATIONS)).isPresent();
     }
@@ -65,11 +63,9 @@ public record JobOutput(Location place) {
      */
     void check(Storage storage, DatasetRequest request, OtherLabels others) {
         if (others == OtherLabels.REFUSE && hasLabels(storage.files()) && !isOwner(storage, request)) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
-                    place
-                            + ": holds the labels of another run; name another folder, or give --replace (in a request,"
-                            + " \"replace\": true)");
+            throw FlowCutException.config(place
+                    + ": holds the labels of another run; name another folder, or give --replace (in a request,"
+                    + " \"replace\": true)");
         }
     }
 

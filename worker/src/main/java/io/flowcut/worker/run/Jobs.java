@@ -68,7 +68,6 @@ public final class Jobs {
         RUN_AGAIN
     }
 
-    /** How a submission went. */
     public enum Submitted {
         STARTED,
         /** The same job is at work already. */
@@ -95,11 +94,9 @@ public final class Jobs {
         }
         if (state == Submitted.RUNNING) {
             if (existing == Existing.KEEP) {
-                throw new FlowCutException(
-                        ErrorType.CONFIG,
-                        "job " + id
-                                + " is running, but its input files have changed since it was submitted; --again cancels"
-                                + " it and starts it anew, reusing what is finished");
+                throw FlowCutException.config("job " + id
+                        + " is running, but its input files have changed since it was submitted; --again cancels"
+                        + " it and starts it anew, reusing what is finished");
             }
             cancelAndWait(id);
         }
@@ -115,10 +112,8 @@ public final class Jobs {
                 return recorded == null || recorded.equals(state.getValue());
             });
         } catch (DataConverterException e) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
-                    "job " + id + " exists, and is encrypted with a key that is not in FLOWCUT_PAYLOAD_KEYS",
-                    e);
+            throw FlowCutException.config(
+                    "job " + id + " exists, and is encrypted with a key that is not in FLOWCUT_PAYLOAD_KEYS", e);
         }
     }
 
@@ -167,7 +162,6 @@ public final class Jobs {
         }
     }
 
-    /** How far a job is. */
     public JobStatus status(String id) {
         return observer(id).status();
     }

@@ -91,7 +91,7 @@ public final class LabelComparison {
                         continue;
                     }
                     LabelChanges changes = compare(before.get(), after.get(), frames);
-                    String id = after.get().info().source().videoId();
+                    String id = after.get().videoId();
                     json.writePOJO(new Entry(id, changes.counts(), changes.added(), changes.dropped()));
                     dropped.stream()
                             .write(Json.line(ComparedTracks.Line.of(before.get(), "dropped", changes.before())));
@@ -110,7 +110,7 @@ public final class LabelComparison {
             added.commit();
             all.commit();
         } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be written: " + e.getMessage(), e);
+            throw FlowCutException.storage(file, "cannot be written: " + e.getMessage(), e);
         }
         return new Comparison(total, listed, file.uri());
     }

@@ -55,9 +55,7 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
             try {
                 lengths.put(video, new VideoProber(job.storage()).length(video));
             } catch (FlowCutException e) {
-                if (e.type() != ErrorType.BAD_INPUT) {
-                    throw e;
-                }
+                e.rethrowUnless(ErrorType.BAD_INPUT);
                 // The run skips it and says why, as the whole job would.
                 LOG.debug("{} has no frames to count", video.videoId(), e);
                 refused.add(video);
@@ -127,9 +125,7 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
         try {
             return sheet.add(video, labelled);
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.BAD_INPUT) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.BAD_INPUT);
             // The run skips it and says why.
             LOG.debug("the prompts of {} cannot be drawn", video.videoId(), e);
             return 0;

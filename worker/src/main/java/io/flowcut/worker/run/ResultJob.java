@@ -48,8 +48,7 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
                     || wanted.isOf(storage.files(), job.getExecution().getWorkflowId());
             if (!(inPlace ? wanted : written).hasLabels(storage.files())) {
                 throw FlowCutException.badInput(
-                        written.place().toString(),
-                        "the job's labels are not there any more; say by --out where they are");
+                        written.place(), "the job's labels are not there any more; say by --out where they are");
             }
             try (RunFolder folder = RunFolder.open(wanted.place().toString(), config.storage());
                     RunFolder.Staging staging = folder.stage(storage, progress)) {

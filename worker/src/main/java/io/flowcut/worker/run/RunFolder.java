@@ -44,7 +44,6 @@ final class RunFolder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunFolder.class);
     private static final List<String> OUTPUTS =
             List.of(OutputNames.MASKS, OutputNames.SEGMENTS, OutputNames.ANNOTATIONS);
-    private static final String SUMMARY = OutputNames.SUMMARY;
     private static final String TEMPORARY = "tmp-";
     /** What a run on another machine staged, and nobody touched for so long, was left by a killed one. */
     private static final Duration STALE = Duration.ofDays(30);
@@ -227,7 +226,7 @@ final class RunFolder implements AutoCloseable {
             // all is at its place.
             if (isStaged(OutputNames.ANNOTATIONS)) {
                 checkRoomForSummary();
-                files.delete(root.resolve(SUMMARY));
+                files.delete(root.resolve(OutputNames.SUMMARY));
                 StepProgress moved = progress.tally("files moved");
                 masks.forEach(folder ->
                         files.replaceFolder(place.resolve(folder), root.resolve(folder), () -> moved.finished(0)));
@@ -243,12 +242,12 @@ final class RunFolder implements AutoCloseable {
 
         /** The report and run.json are written after the labels have moved, when it is too late to keep the earlier output. */
         private void checkRoomForSummary() {
-            long earlier = Stream.of(OutputNames.REPORT, OutputNames.PREVIEW, SUMMARY)
+            long earlier = Stream.of(OutputNames.REPORT, OutputNames.PREVIEW, OutputNames.SUMMARY)
                     .mapToLong(name -> local.resolve(name).toFile().length())
                     .sum();
             // Some network file systems do not tell their size.
             if (local.toFile().getTotalSpace() > 0 && local.toFile().getUsableSpace() < 2 * earlier) {
-                throw FlowCutException.storage(local.toString(), "no space left on the disk for the report", null);
+                throw FlowCutException.storage(local, "no space left on the disk for the report", null);
             }
         }
 
@@ -260,9 +259,7 @@ final class RunFolder implements AutoCloseable {
         void verify(DatasetResult result) {
             if (!hash(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS).equals(result.digest())) {
                 throw FlowCutException.storage(
-                        root.toString(),
-                        "annotations.json and segments.json are not those of this run; label again",
-                        null);
+                        root, "annotations.json and segments.json are not those of this run; label again", null);
             }
             WrittenMasks written = new WrittenMasks(files, root, progress);
             for (VideoResult video : new Outcomes(storage.artifacts()).labelled(result.outcomes())) {
@@ -287,15 +284,15 @@ final class RunFolder implements AutoCloseable {
             MessageDigest together = Sha256.begin();
             for (String file : names) {
                 Location published = root.resolve(file);
-                try (InputStream in = files.open(published)
-                        .orElseThrow(() -> FlowCutException.storage(published.toString(), "missing", null))) {
+                try (InputStream in =
+                        files.open(published).orElseThrow(() -> FlowCutException.storage(published, "missing", null))) {
                     Sha256 own = new Sha256()
                             .stream(
                                     new DigestInputStream(in, together),
                                     progress.countingBytes("of " + file + " hashed", 0));
                     digests.put(file, own.hex());
                 } catch (IOException e) {
-                    throw FlowCutException.storage(published.toString(), "cannot be read: " + e.getMessage(), e);
+                    throw FlowCutException.storage(published, "cannot be read: " + e.getMessage(), e);
                 }
             }
             return Sha256.finish(together);
@@ -335,7 +332,7 @@ final class RunFolder implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            throw FlowCutException.storage(root.toString(), "cannot be unlocked: " + e.getMessage(), e);
+            throw FlowCutException.storage(root, "cannot be unlocked: " + e.getMessage(), e);
         }
     }
 }

@@ -15,7 +15,6 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -63,7 +62,7 @@ final class StoredLabels {
                                 .ifPresent(run -> new Outcomes(store)
                                         .labelled(run.references().get(0))
                                         .forEach(video -> known.put(
-                                                video.info().source().videoId(),
+                                                video.videoId(),
                                                 video.info().source().uri()))));
         return known;
     }
@@ -95,7 +94,7 @@ final class StoredLabels {
                 : run.digest().equals(summary.at("/digests/dataset").asText());
     }
 
-    /** Compares the figures of every video: the times that steps took are hardly ever the same in two runs. */
+    /** Compares the metrics of every video: the times that steps took are hardly ever the same in two runs. */
     private boolean hasVideos(RunManifest run, JsonNode summary) {
         ArtifactRef corrected = run.references().get(run.references().size() - 1);
         try {
@@ -103,51 +102,35 @@ final class StoredLabels {
                     new Outcomes(store).labelled(corrected).iterator();
             for (JsonNode video : summary.path("videos")) {
                 if (!videos.hasNext()
-                        || !figures(Json.COMPACT.valueToTree(SummaryWriter.video(videos.next(), null, List.of())))
-                                .equals(figures(video))) {
+                        || !metrics(Json.COMPACT.valueToTree(SummaryWriter.video(videos.next(), null, List.of())))
+                                .equals(metrics(video))) {
                     return false;
                 }
             }
             return !videos.hasNext();
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.LOST_ARTIFACT) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.LOST_ARTIFACT);
             // Labels that nothing is left of cannot be gone on with, whatever folder they were written to.
             return false;
         }
     }
 
-    private static List<String> figures(JsonNode video) {
-        List<String> figures = new ArrayList<>();
+    private static List<String> metrics(JsonNode video) {
+        List<String> metrics = new ArrayList<>();
         for (String name : List.of("videoId", "digest", "masks", "tracks", "segments")) {
-            figures.add(video.path(name).asText());
+            metrics.add(video.path(name).asText());
         }
-        video.path("steps").forEach(step -> figures.add(step.path("seconds").asText()));
-        return figures;
+        video.path("steps").forEach(step -> metrics.add(step.path("seconds").asText()));
+        return metrics;
     }
 
     /** The same outcomes, with the videos at the places where they lie now. */
     private ArtifactRef present(ArtifactRef recorded, MovedVideos places) {
-        return new Outcomes(store).replace(recorded, video -> moved(video, places));
-    }
-
-    private static Optional<VideoResult> moved(VideoResult video, MovedVideos places) {
-        VideoInfo info = video.info();
-        String uri = places.find(info.source().uri());
-        if (uri.equals(info.source().uri())) {
-            return Optional.empty();
-        }
-        return Optional.of(new VideoResult(
-                info.at(uri),
-                video.chunks(),
-                video.tracks(),
-                video.segments(),
-                video.maskCount(),
-                video.trackCount(),
-                video.segmentCount(),
-                video.stats(),
-                video.shots(),
-                video.naming()));
+        return new Outcomes(store).replace(recorded, video -> {
+            String before = video.info().source().uri();
+            return Optional.of(places.find(before))
+                    .filter(now -> !now.equals(before))
+                    .map(video::at);
+        });
     }
 }

@@ -122,7 +122,7 @@ final class SummaryWriter {
                 name,
                 result.failedVideos() == 0 ? "done" : "doneWithSkippedVideos",
                 prompted ? Provenance.of(labelledBy).withPrompts().toString() : labelledBy,
-                new BuildInfo().versions(),
+                BuildInfo.versions(),
                 started.truncatedTo(ChronoUnit.SECONDS).toString(),
                 seconds,
                 result.frames() / Math.max(seconds, 1e-3),
@@ -162,7 +162,7 @@ final class SummaryWriter {
         try {
             return kept.isEmpty() ? List.of() : List.of(Json.COMPACT.readValue(kept.get(), LabelSummary[].class));
         } catch (IOException e) {
-            throw FlowCutException.badInput(file.toString(), "is damaged; remove it, and label again");
+            throw FlowCutException.badInput(file, "is damaged; remove it, and label again");
         }
     }
 

@@ -1,7 +1,6 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -59,12 +58,7 @@ public final class WaitingObjects {
             if (name.endsWith(ENDING) && !name.startsWith(".")) {
                 files.read(entry.location()).ifPresent(content -> {
                     try {
-                        stored.put(
-                                name.substring(0, name.length() - ENDING.length()),
-                                Json.COMPACT
-                                        .readerFor(type)
-                                        .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                                        .readValue(content));
+                        stored.put(Location.stem(name), Json.complete(type).readValue(content));
                     } catch (IOException e) {
                         log.warn("{}: is damaged, so its object is not propagated", entry.location());
                     }

@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -44,15 +45,12 @@ public final class ApplicationWorkers {
 
     /** Lets go of store and networks when the last step of a factory that is being shut down has ended. */
     public void closeAfter(WorkerFactory factory) {
-        Thread closing = new Thread(
-                () -> {
-                    factory.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
-                    readiness.close();
-                    steps.close();
-                    storage.close();
-                },
-                "flowcut-closing");
-        closing.setDaemon(true);
-        closing.start();
+        Runnable closing = () -> {
+            factory.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+            readiness.close();
+            steps.close();
+            storage.close();
+        };
+        Daemons.named("flowcut-closing").newThread(closing).start();
     }
 }

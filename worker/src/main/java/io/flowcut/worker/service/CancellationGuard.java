@@ -1,5 +1,7 @@
 package io.flowcut.worker.service;
 
+import com.google.common.io.ByteArrayDataInput;
+import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import io.flowcut.worker.run.Job.Listener;
 import io.grpc.CallOptions;
@@ -21,9 +23,6 @@ import io.temporal.api.workflowservice.v1.RespondActivityTaskFailedRequest;
 import io.temporal.api.workflowservice.v1.RespondWorkflowTaskCompletedRequest;
 import io.temporal.api.workflowservice.v1.RespondWorkflowTaskFailedRequest;
 import io.temporal.api.workflowservice.v1.WorkflowServiceGrpc;
-import java.io.DataInputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -192,7 +191,8 @@ final class CancellationGuard implements ClientInterceptor {
 
         /** Notes that the activity with this token of the in-process server has ended. */
         synchronized void add(ByteString taskToken) {
-            ended.add(activity(taskToken));
+            ByteArrayDataInput token = fromRunId(taskToken);
+            ended.add(new Activity(token.readUTF(), token.readLong()));
         }
 
         /**
@@ -200,7 +200,7 @@ final class CancellationGuard implements ClientInterceptor {
          * workflow knows better.
          */
         synchronized boolean removeCancelled(RespondWorkflowTaskCompletedRequest task) {
-            String runId = runId(task.getTaskToken());
+            String runId = fromRunId(task.getTaskToken()).readUTF();
             boolean found = false;
             for (Command command : task.getCommandsList()) {
                 if (isCancellation(command)) {
@@ -221,27 +221,12 @@ final class CancellationGuard implements ClientInterceptor {
             return command.getCommandType() == CommandType.COMMAND_TYPE_REQUEST_CANCEL_ACTIVITY_TASK;
         }
 
-        private static Activity activity(ByteString token) {
-            try (DataInputStream in = new DataInputStream(token.newInput())) {
-                return new Activity(readRunId(in), in.readLong());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        private static String runId(ByteString token) {
-            try (DataInputStream in = new DataInputStream(token.newInput())) {
-                return readRunId(in);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        /** Tokens of the in-process server begin with namespace, workflow id and run id. */
-        private static String readRunId(DataInputStream token) throws IOException {
-            token.readUTF();
-            token.readUTF();
-            return token.readUTF();
+        /** Tokens of the in-process server begin with namespace and workflow id; the run id follows. */
+        private static ByteArrayDataInput fromRunId(ByteString token) {
+            ByteArrayDataInput in = ByteStreams.newDataInput(token.toByteArray());
+            in.readUTF();
+            in.readUTF();
+            return in;
         }
     }
 }

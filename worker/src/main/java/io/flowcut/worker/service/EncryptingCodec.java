@@ -2,7 +2,6 @@ package io.flowcut.worker.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.api.common.v1.Payload;
 import io.temporal.common.converter.CodecDataConverter;
@@ -69,11 +68,9 @@ public final class EncryptingCodec implements PayloadCodec {
                 String variable = environment.containsKey(PayloadKeys.VARIABLE)
                         ? PayloadKeys.VARIABLE
                         : PayloadKeys.FILE_VARIABLE;
-                throw new FlowCutException(
-                        ErrorType.CONFIG,
-                        variable
-                                + " is set, but the Temporal client does not encrypt with these keys, so histories would be"
-                                + " stored in the clear; " + remedy);
+                throw FlowCutException.config(variable
+                        + " is set, but the Temporal client does not encrypt with these keys, so histories would be"
+                        + " stored in the clear; " + remedy);
             }
         });
     }

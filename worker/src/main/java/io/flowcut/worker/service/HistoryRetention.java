@@ -2,13 +2,13 @@ package io.flowcut.worker.service;
 
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.testserver.TestServer;
-import java.lang.reflect.Field;
 import java.time.Instant;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.function.IntSupplier;
+import org.apache.commons.lang3.reflect.FieldUtils;
 
 /**
  * Lets Temporal's in-process server forget. It keeps every event of every workflow, which for a day of video is gigabytes. A real service
@@ -25,8 +25,8 @@ final class HistoryRetention {
         Object timer = field(service, "selfAdvancingTimer");
         locked(timer, () -> {
             try {
-                accessible(timer, "lockEvents").set(timer, new DiscardingLog());
-            } catch (ReflectiveOperationException e) {
+                FieldUtils.writeDeclaredField(timer, "lockEvents", new DiscardingLog(), /* forceAccess= */ true);
+            } catch (IllegalAccessException | IllegalArgumentException e) {
                 throw new IllegalStateException(
                         "this version of Temporal's in-process server has another log of its clock", e);
             }
@@ -92,17 +92,11 @@ final class HistoryRetention {
         }
     }
 
-    private static Field accessible(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
-    }
-
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // reflection has no types
     private static <T> T field(Object owner, String name) {
         try {
-            return (T) accessible(owner, name).get(owner);
-        } catch (ReflectiveOperationException e) {
+            return (T) FieldUtils.readDeclaredField(owner, name, /* forceAccess= */ true);
+        } catch (IllegalAccessException | IllegalArgumentException e) {
             throw new IllegalStateException("this version of Temporal's in-process server has no field " + name, e);
         }
     }

@@ -1,6 +1,5 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +41,7 @@ final class PayloadKeys {
         String keys = environment.get(VARIABLE);
         String file = environment.get(FILE_VARIABLE);
         if (keys != null && file != null) {
-            throw new FlowCutException(ErrorType.CONFIG, VARIABLE + " and " + FILE_VARIABLE + " are both set; use one");
+            throw FlowCutException.config(VARIABLE + " and " + FILE_VARIABLE + " are both set; use one");
         }
         if (keys != null) {
             return Optional.of(parse(VARIABLE, keys));
@@ -54,10 +53,9 @@ final class PayloadKeys {
         try {
             return parse(FILE_VARIABLE + ": " + file, Files.readString(file));
         } catch (NoSuchFileException e) {
-            throw new FlowCutException(ErrorType.CONFIG, FILE_VARIABLE + ": " + file + ": no such file", e);
+            throw FlowCutException.config(FILE_VARIABLE + ": " + file + ": no such file", e);
         } catch (IOException e) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG, FILE_VARIABLE + ": " + file + ": cannot be read: " + e.getMessage(), e);
+            throw FlowCutException.config(FILE_VARIABLE + ": " + file + ": cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -99,8 +97,7 @@ final class PayloadKeys {
     }
 
     private static FlowCutException invalid(String source, String cause) {
-        return new FlowCutException(
-                ErrorType.CONFIG, source + ": " + cause + "; make a key with: echo k1:$(openssl rand -base64 32)");
+        return FlowCutException.config(source + ": " + cause + "; make a key with: echo k1:$(openssl rand -base64 32)");
     }
 
     /** Id of the key for new payloads. */
@@ -108,7 +105,6 @@ final class PayloadKeys {
         return newest;
     }
 
-    /** The key of this id, when it is there. */
     Optional<SecretKey> find(String id) {
         return Optional.ofNullable(keys.get(id));
     }

@@ -1,6 +1,7 @@
 package io.flowcut.worker.service;
 
 import io.flowcut.worker.config.WorkerConfig;
+import io.flowcut.worker.observability.AroundActivities;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.assembly.AssemblyWorkflowImpl;
@@ -15,10 +16,8 @@ import io.flowcut.workflows.video.VideoWorkflowImpl;
 import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.common.VersioningBehavior;
 import io.temporal.common.WorkerDeploymentVersion;
-import io.temporal.common.interceptors.ActivityInboundCallsInterceptor;
-import io.temporal.common.interceptors.ActivityInboundCallsInterceptorBase;
+import io.temporal.common.interceptors.ActivityInboundCallsInterceptor.ActivityOutput;
 import io.temporal.common.interceptors.WorkerInterceptor;
-import io.temporal.common.interceptors.WorkerInterceptorBase;
 import io.temporal.worker.Worker;
 import io.temporal.worker.WorkerDeploymentOptions;
 import io.temporal.worker.WorkerFactory;
@@ -28,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The workers of a factory, one for each task queue: what is registered with which, how much each does at a time, and how chunks
@@ -37,17 +37,17 @@ final class QueueWorkers {
     /** Heartbeats carry cancellation back, and show that the process lives: they may not be held back for long. */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
-    /** On a loaded machine a workflow thread may well wait longer for a processor than the second that is the default. */
+    /** On a loaded machine a workflow thread may well wait longer for a core than the second that is the default. */
     private static final Duration DEADLOCK_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Steps that may wait on the host's own queue: each begins at once and waits for processors, not for a slot. */
+    /** Steps that may wait on the host's own queue: each begins at once and waits for cores, not for a slot. */
     private static final int HOST_SLOTS = 500;
 
     /** When no step of a chunk ran for so long, none follows on this host. */
     private static final Duration QUIET = Duration.ofSeconds(1);
 
-    private final Rest rest = new Rest();
-    private final Rest chunkRest = new Rest();
+    private final IdleTimer idle = new IdleTimer();
+    private final IdleTimer chunksIdle = new IdleTimer();
     private final List<Worker> workers = new ArrayList<>();
     private final List<Worker> beginners = new ArrayList<>();
     private final List<ClosingSlots> beginning = new ArrayList<>();
@@ -128,14 +128,13 @@ final class QueueWorkers {
         workers.forEach(Worker::suspendPolling);
     }
 
-    /** Takes work again. */
     void resume() {
         workers.forEach(Worker::resumePolling);
     }
 
     /** Whether no activity has run for so long. */
     boolean idleFor(Duration time) {
-        return rest.lasted(time);
+        return idle.isIdleFor(time);
     }
 
     /**
@@ -147,7 +146,7 @@ final class QueueWorkers {
         beginning.forEach(ClosingSlots::close);
         beginners.forEach(Worker::suspendPolling);
         try {
-            while (!chunkRest.lasted(QUIET) && System.nanoTime() < end) {
+            while (!chunksIdle.isIdleFor(QUIET) && System.nanoTime() < end) {
                 Thread.sleep(50);
             }
         } catch (InterruptedException e) {
@@ -155,50 +154,18 @@ final class QueueWorkers {
         }
     }
 
-    /** How long none of some activities has run. */
-    private static final class Rest {
-        private int running;
-        private long since = System.nanoTime();
-
-        synchronized boolean lasted(Duration time) {
-            return running == 0 && System.nanoTime() - since >= time.toNanos();
-        }
-
-        synchronized void count(int change) {
-            running += change;
-            since = System.nanoTime();
-        }
-    }
-
     /** Sees every activity begin and end. */
-    private final class Watch extends WorkerInterceptorBase {
+    private final class Watch extends AroundActivities {
         @Override
-        public ActivityInboundCallsInterceptor interceptActivity(ActivityInboundCallsInterceptor next) {
-            return new ActivityInboundCallsInterceptorBase(next) {
-                private List<Rest> watched = List.of();
-
-                @Override
-                public void init(ActivityExecutionContext context) {
-                    String queue = context.getInfo().getActivityTaskQueue();
-                    if (workers.stream()
-                            .anyMatch(worker -> worker.getTaskQueue().equals(queue))) {
-                        // No step on the same host follows one of the CPU queue.
-                        boolean chunk = !queue.equals(TaskQueues.CPU) && !queue.equals(TaskQueues.TRAINING);
-                        watched = chunk ? List.of(rest, chunkRest) : List.of(rest);
-                    }
-                    super.init(context);
-                }
-
-                @Override
-                public ActivityOutput execute(ActivityInput input) {
-                    watched.forEach(each -> each.count(1));
-                    try {
-                        return super.execute(input);
-                    } finally {
-                        watched.forEach(each -> each.count(-1));
-                    }
-                }
-            };
+        protected ActivityOutput around(
+                ActivityExecutionContext context, Object[] arguments, Supplier<ActivityOutput> activity) {
+            String queue = context.getInfo().getActivityTaskQueue();
+            if (workers.stream().noneMatch(worker -> worker.getTaskQueue().equals(queue))) {
+                return activity.get();
+            }
+            // No step on the same host follows one of the CPU queue.
+            boolean chunk = !queue.equals(TaskQueues.CPU) && !queue.equals(TaskQueues.TRAINING);
+            return idle.during(chunk ? () -> chunksIdle.during(activity) : activity);
         }
     }
 }

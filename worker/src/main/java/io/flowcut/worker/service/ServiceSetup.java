@@ -59,13 +59,10 @@ public final class ServiceSetup {
                         .setNamespace(namespace())
                         .build())
                 .getCustomAttributesMap();
-        List<String> missing = new ArrayList<>();
-        for (SearchAttributeKey<?> key : ATTRIBUTES) {
-            if (known.get(key.getName()) != key.getValueType()) {
-                missing.add(key.getName());
-            }
-        }
-        return missing;
+        return ATTRIBUTES.stream()
+                .filter(key -> known.get(key.getName()) != key.getValueType())
+                .map(SearchAttributeKey::getName)
+                .toList();
     }
 
     /**
@@ -196,7 +193,7 @@ public final class ServiceSetup {
         if (!config.buildId().isBlank()) {
             return config.buildId();
         }
-        Versions versions = new BuildInfo().versions();
+        Versions versions = BuildInfo.versions();
         return versions.flowcut() + "-" + versions.git();
     }
 

@@ -47,7 +47,6 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -74,8 +73,13 @@ public class StandardPipeline implements Pipeline {
 
     /** @param environment variables to take the tracking server of trainings and its credentials from */
     public StandardPipeline(Map<String, String> environment) {
-        Versions versions = new BuildInfo().versions();
+        Versions versions = BuildInfo.versions();
         tracking = new TrackingServer(environment, versions.flowcut(), versions.git());
+    }
+
+    /** Not a constant: that would start logging, for which {@code --help} need not wait. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(StandardPipeline.class);
     }
 
     /** The architectures of the models that {@code flowcut train} wrote. */
@@ -93,8 +97,7 @@ public class StandardPipeline implements Pipeline {
         ModelsConfig models = config.models();
         // A GPU that is asked for is looked for at once; auto waits for the first network.
         ModelRuntime runtime = new ModelRuntime(models.open(), models.device(), models.threads());
-        LoggerFactory.getLogger(StandardPipeline.class)
-                .info(
+        log().info(
                         "models: device {}, cache {}",
                         models.device(),
                         runtime.cache().root());
@@ -106,8 +109,17 @@ public class StandardPipeline implements Pipeline {
         Function<VideoInfo, FrameSource> videos =
                 new RecentFrames(video -> WorkingFrames.open(video, storage, decoders), RECENT_FRAMES)::open;
         Host host = new Host(storage.artifacts(), storage.scratch(), new FrameRunner(workers), videos);
-        List<Object> activities = new ArrayList<>(activities(storage, networks, encoders, host));
-        activities.addAll(trainingActivities(storage, trainingBackend(storage, models, networks, host)));
+        ArtifactStore store = storage.artifacts();
+        TrainingBackend backend = trainingBackend(storage, models, networks, host);
+        DatasetReader datasets = new DatasetReader(new LabelFiles(storage.files()));
+        List<Object> activities = List.of(
+                new ChunkActivitiesImpl(host, networks),
+                new VideoActivitiesImpl(new VideoProber(storage), host, networks),
+                new ClassActivitiesImpl(store, videos, encoders),
+                new DatasetActivitiesImpl(store, FrameNames.fromSource(videos), storage.files()),
+                new AssemblyActivitiesImpl(storage),
+                new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD),
+                new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));
         Consumer<PipelineConfig> check = run -> {
             checkModels(run, networks);
             if (run.plan().steps().contains(Plan.Step.CLASSES)) {
@@ -132,32 +144,33 @@ public class StandardPipeline implements Pipeline {
     /** Checks that the models of a run are there and that their engines have a device, and logs what will run where. */
     private static void checkModels(PipelineConfig run, Networks networks) {
         ModelRuntime runtime = networks.runtime();
-        Logger log = LoggerFactory.getLogger(StandardPipeline.class);
+
         if (run.plan().usesObjectness()) {
-            log.info("objectness and fusion: on {}", runtime.describe(Engines.ONNX_RUNTIME));
+            log().info("objectness and fusion: on {}", runtime.describe(Engines.ONNX_RUNTIME));
         }
         if (run.flow().byNetwork()) {
-            log.info(describe(runtime, run.flow().model(), ModelCard.Kind.FLOW));
+            log().info(describe(runtime, run.flow().model(), ModelCard.Kind.FLOW));
         }
         if (run.features().byNetwork()) {
-            log.info(describe(runtime, run.features().model(), ModelCard.Kind.FEATURES));
+            log().info(describe(runtime, run.features().model(), ModelCard.Kind.FEATURES));
         }
         if (run.detector().named()) {
             String name = run.detector().model();
-            log.info(
-                    networks.trained().has(name)
-                            ? "detector: " + name + " on "
-                                    + runtime.describe(networks.trained().check(name))
-                            : describe(runtime, name, ModelCard.Kind.DETECTOR));
+            log().info(
+                            networks.trained().has(name)
+                                    ? "detector: " + name + " on "
+                                            + runtime.describe(
+                                                    networks.trained().check(name))
+                                    : describe(runtime, name, ModelCard.Kind.DETECTOR));
         }
         RunPlan.of(run, networks)
                 .segmenters()
                 .flatMap(segmenter -> segmenter.sam().stream())
                 .distinct()
-                .forEach(sam -> log.info(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
+                .forEach(sam -> log().info(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
         if (run.prediction().named()) {
             String engine = networks.trained().check(run.prediction().model());
-            log.info("prediction: {} on {}", run.prediction().model(), runtime.describe(engine));
+            log().info("prediction: {} on {}", run.prediction().model(), runtime.describe(engine));
         }
     }
 
@@ -171,27 +184,7 @@ public class StandardPipeline implements Pipeline {
     private static void checkEncoder(Encoder encoder, ModelRuntime runtime) {
         try (encoder) {
             ModelUse model = encoder.model();
-            LoggerFactory.getLogger(StandardPipeline.class)
-                    .info("classes: {} on {}", model.name(), runtime.describe(model.engine()));
+            log().info("classes: {} on {}", model.name(), runtime.describe(model.engine()));
         }
-    }
-
-    private static List<Object> activities(
-            Storage storage, Networks networks, Function<ClassesConfig, Encoder> encoders, Host host) {
-        ArtifactStore store = storage.artifacts();
-        return List.of(
-                new ChunkActivitiesImpl(host, networks),
-                new VideoActivitiesImpl(new VideoProber(storage), host, networks),
-                new ClassActivitiesImpl(store, host.videos(), encoders),
-                new DatasetActivitiesImpl(store, FrameNames.fromSource(host.videos()), storage.files()),
-                new AssemblyActivitiesImpl(storage));
-    }
-
-    private List<Object> trainingActivities(Storage storage, TrainingBackend backend) {
-        ArtifactStore store = storage.artifacts();
-        DatasetReader datasets = new DatasetReader(new LabelFiles(storage.files()));
-        return List.of(
-                new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD),
-                new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));
     }
 }

@@ -106,10 +106,10 @@ final class StandardTraining implements TrainingBackend {
                 AssembledDataset data = AssembledDataset.open(dataset, storage)) {
             ValidationSamples samples =
                     new ValidationSamples(new LabelledVideos(storage), PredictionConfig.DEFAULT.minScore());
-            Validation figures = new SegmentValidation(data, storage, VALIDATION_SEGMENTS)
+            Validation metrics = new SegmentValidation(data, storage, VALIDATION_SEGMENTS)
                     .process(loaded.model(), VALIDATION_SCORE, samples, alive);
             ArtifactRef sheet = storage.artifacts().put("image/png", samples.png());
-            return new Validation(0, 0, figures.ap50(), figures.ap(), figures.segments(), Optional.of(sheet));
+            return new Validation(0, 0, metrics.ap50(), metrics.ap(), metrics.segments(), Optional.of(sheet));
         }
     }
 

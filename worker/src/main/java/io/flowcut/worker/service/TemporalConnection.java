@@ -1,6 +1,5 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
@@ -57,8 +56,7 @@ public final class TemporalConnection {
                     .setEnvOverrides(environment)
                     .build());
         } catch (IOException | IllegalArgumentException e) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG, "the TEMPORAL_* variables or profile cannot be used: " + e.getMessage(), e);
+            throw FlowCutException.config("the TEMPORAL_* variables or profile cannot be used: " + e.getMessage(), e);
         }
         ClientConfigProfile.Builder builder = loaded.toBuilder();
         if (address.isPresent()) {
@@ -74,8 +72,7 @@ public final class TemporalConnection {
 
     private static String requireAddress(String address) {
         if (!address.matches("[^\\s:/]+:\\d{1,5}|\\[[0-9a-fA-F:.]+]:\\d{1,5}")) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG, "--temporal: " + address + " is not an address; expected HOST:PORT");
+            throw FlowCutException.config("--temporal: " + address + " is not an address; expected HOST:PORT");
         }
         return address;
     }
@@ -89,7 +86,6 @@ public final class TemporalConnection {
         return profile.getNamespace();
     }
 
-    /** Whether payloads are encrypted. */
     public boolean encrypted() {
         return keys.isPresent();
     }
@@ -100,10 +96,8 @@ public final class TemporalConnection {
                     .addGrpcClientInterceptor(namespaceHeader());
         } catch (RuntimeException e) {
             // A certificate or key that cannot be read comes as a bare RuntimeException.
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
-                    "TLS of the Temporal service at " + address() + " cannot be set up: " + rootMessage(e),
-                    e);
+            throw FlowCutException.config(
+                    "TLS of the Temporal service at " + address() + " cannot be set up: " + rootMessage(e), e);
         }
     }
 

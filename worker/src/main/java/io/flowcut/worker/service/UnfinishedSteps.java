@@ -2,6 +2,7 @@ package io.flowcut.worker.service;
 
 import com.google.protobuf.ByteString;
 import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.worker.observability.AroundActivities;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -10,16 +11,13 @@ import io.temporal.activity.ActivityInfo;
 import io.temporal.api.workflowservice.v1.RespondActivityTaskFailedRequest;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowClientOptions;
-import io.temporal.common.interceptors.ActivityInboundCallsInterceptor;
-import io.temporal.common.interceptors.ActivityInboundCallsInterceptorBase;
-import io.temporal.common.interceptors.WorkerInterceptorBase;
+import io.temporal.common.interceptors.ActivityInboundCallsInterceptor.ActivityOutput;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Hands the running steps of a worker that stops back to the service, which would otherwise notice only after their heartbeat
  * timeout. The steps are not asked, because one that is inside a network cannot be interrupted. Thread-safe.
  */
-final class UnfinishedSteps extends WorkerInterceptorBase {
+final class UnfinishedSteps extends AroundActivities {
     private static final Duration ANSWER = Duration.ofSeconds(4);
     private static final Logger log = LoggerFactory.getLogger(UnfinishedSteps.class);
 
@@ -102,35 +100,20 @@ final class UnfinishedSteps extends WorkerInterceptorBase {
     }
 
     @Override
-    public ActivityInboundCallsInterceptor interceptActivity(ActivityInboundCallsInterceptor next) {
-        return new ActivityInboundCallsInterceptorBase(next) {
-            private @Nullable ActivityExecutionContext context;
-
-            @Override
-            public void init(ActivityExecutionContext given) {
-                context = given;
-                super.init(given);
+    protected ActivityOutput around(
+            ActivityExecutionContext context, Object[] arguments, Supplier<ActivityOutput> activity) {
+        begin(context);
+        ActivityOutput output;
+        try {
+            output = activity.get();
+        } catch (RuntimeException | Error e) {
+            if (!end(context)) {
+                throw e;
             }
-
-            @Override
-            public ActivityOutput execute(ActivityInput input) {
-                ActivityExecutionContext step = Objects.requireNonNull(context);
-                begin(step);
-                ActivityOutput output;
-                try {
-                    output = super.execute(input);
-                } catch (RuntimeException | Error e) {
-                    if (!end(step)) {
-                        throw e;
-                    }
-                    log.debug(
-                            "{} has ended after it was handed back",
-                            step.getInfo().getActivityType());
-                    return new ActivityOutput(null);
-                }
-                end(step);
-                return output;
-            }
-        };
+            log.debug("{} has ended after it was handed back", context.getInfo().getActivityType());
+            return new ActivityOutput(null);
+        }
+        end(context);
+        return output;
     }
 }

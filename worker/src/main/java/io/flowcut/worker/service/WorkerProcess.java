@@ -6,7 +6,6 @@ import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.service.Pipeline.Steps;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.common.WorkerDeploymentVersion;
 import io.temporal.common.interceptors.WorkerInterceptor;
@@ -63,7 +62,6 @@ public final class WorkerProcess implements AutoCloseable {
         worker = new FlowCutWorker(service.client(), config.worker(), queues, version, interceptors, steps);
     }
 
-    /** Begins to poll. */
     public void start() {
         worker.start();
         readiness.attach(worker.workers());
@@ -71,8 +69,8 @@ public final class WorkerProcess implements AutoCloseable {
 
     /** Makes the version of this program the current one of its deployment; waits for the service to know it. */
     public void makeCurrent() throws InterruptedException {
-        WorkerDeploymentVersion own = version.orElseThrow(() -> new FlowCutException(
-                ErrorType.CONFIG, "worker.deployment: is empty; --make-current needs a deployment"));
+        WorkerDeploymentVersion own = version.orElseThrow(
+                () -> FlowCutException.config("worker.deployment: is empty; --make-current needs a deployment"));
         new ServiceSetup(service.client()).makeCurrent(own, Duration.ofSeconds(30));
     }
 

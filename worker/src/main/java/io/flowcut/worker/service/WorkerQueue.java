@@ -1,7 +1,6 @@
 package io.flowcut.worker.service;
 
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -46,12 +45,9 @@ public enum WorkerQueue {
             queues.add(Arrays.stream(values())
                     .filter(queue -> queue.label().equals(name.strip().toLowerCase(Locale.ROOT)))
                     .findFirst()
-                    .orElseThrow(() -> new FlowCutException(
-                            ErrorType.CONFIG,
-                            "--queues: " + name.strip() + " is not allowed; allowed: "
-                                    + Arrays.stream(values())
-                                            .map(WorkerQueue::label)
-                                            .collect(Collectors.joining(", ")))));
+                    .orElseThrow(() -> FlowCutException.config("--queues: " + name.strip()
+                            + " is not allowed; allowed: "
+                            + Arrays.stream(values()).map(WorkerQueue::label).collect(Collectors.joining(", ")))));
         }
         return queues;
     }

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +30,6 @@ final class WorkerReadiness implements AutoCloseable {
     private final ScheduledExecutorService prober =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("readiness"));
     private Optional<QueueWorkers> worker = Optional.empty();
-    private Optional<ScheduledFuture<?>> pending = Optional.empty();
     private Optional<String> trouble = Optional.of("starting");
 
     WorkerReadiness(Storage storage) {
@@ -64,7 +62,7 @@ final class WorkerReadiness implements AutoCloseable {
     }
 
     private synchronized void probeLater() {
-        pending = Optional.of(prober.schedule(this::probe, PROBE.toMillis(), TimeUnit.MILLISECONDS));
+        var unused = prober.schedule(this::probe, PROBE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void probe() {
@@ -90,7 +88,6 @@ final class WorkerReadiness implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        pending.ifPresent(probe -> probe.cancel(true));
         prober.shutdownNow();
     }
 }

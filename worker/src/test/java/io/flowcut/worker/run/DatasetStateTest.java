@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.AssemblyConfig;
 import java.io.IOException;
@@ -26,7 +27,7 @@ class DatasetStateTest {
         Files.writeString(folder.resolve(changed), "before");
         AssemblyRequest request = new AssemblyRequest(
                 "set", List.of(folder.resolve(named).toUri().toString()), AssemblyConfig.DEFAULT, "out");
-        try (Storage storage = Storage.local(new FileArtifactStore(folder.resolve("store")))) {
+        try (Storage storage = new LocalStorage(new FileArtifactStore(folder.resolve("store")))) {
             Map<String, String> before = InputState.of(request, storage);
             assertThat(InputState.of(request, storage)).isEqualTo(before);
 

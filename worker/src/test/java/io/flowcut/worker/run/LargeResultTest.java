@@ -12,6 +12,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -108,7 +109,7 @@ class LargeResultTest {
         FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
         long start = System.nanoTime();
         heap().forEach(MemoryPoolMXBean::resetPeakUsage);
-        try (Storage storage = Storage.local(store);
+        try (Storage storage = new LocalStorage(store);
                 RunFolder out = RunFolder.open(folder.resolve("out").toString(), config.storage());
                 RunFolder.Staging staging = out.stage(storage)) {
             SummaryWriter summaries = new SummaryWriter(staging, "large", config, "motion");

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.mask2former.ColourModel;
 import io.flowcut.activities.models.mask2former.Mask2Former;
 import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.testing.FileTree;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.training.input.RedBoxes;
 import io.flowcut.worker.FlowCut;
@@ -62,7 +62,7 @@ class PredictEndToEndTest {
 
     @BeforeEach
     void write() throws IOException {
-        RedBoxes.local(folder.resolve("clips"), Storage.local(new MemoryStore()), FRAMES, 2)
+        RedBoxes.local(folder.resolve("clips"), new LocalStorage(new MemoryStore()), FRAMES, 2)
                 .write(2);
         Files.createDirectories(folder.resolve("model"));
         Files.writeString(folder.resolve("model/model.json"), "{}");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
-import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.training.input.RedBoxes;
 import io.flowcut.mlflow.RealMlflow;
@@ -47,7 +47,7 @@ class ServedModelTest {
     @Test
     void allThreeFindTheSameInstances() throws Exception {
         try (RealMlflow mlflow = RealMlflow.start(Files.createDirectory(folder.resolve("mlflow")))) {
-            RedBoxes.local(folder, Storage.local(new MemoryStore()), 4, 2)
+            RedBoxes.local(folder, new LocalStorage(new MemoryStore()), 4, 2)
                     .named("red", "blue <box>")
                     .write(2);
             AssembledFolder.describe(folder.resolve("dataset"));

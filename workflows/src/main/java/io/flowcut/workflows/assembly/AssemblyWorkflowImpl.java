@@ -51,10 +51,7 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
                                 return selection;
                             }));
         }
-        List<SegmentSelection> selections = new ArrayList<>();
-        for (Promise<SegmentSelection> selection : inWork) {
-            selections.add(selection.get());
-        }
+        List<SegmentSelection> selections = inWork.stream().map(Promise::get).toList();
         status.stage("write");
         AssemblyResult result = activities
                 .to("Split and write the dataset")
@@ -65,12 +62,7 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
     }
 
     private static boolean failed(List<Promise<SegmentSelection>> selections) {
-        for (Promise<SegmentSelection> selection : selections) {
-            if (selection.isCompleted() && selection.getFailure() != null) {
-                return true;
-            }
-        }
-        return false;
+        return selections.stream().anyMatch(selection -> selection.isCompleted() && selection.getFailure() != null);
     }
 
     private Details details() {

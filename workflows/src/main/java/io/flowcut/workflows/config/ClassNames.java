@@ -1,6 +1,5 @@
 package io.flowcut.workflows.config;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -76,6 +75,6 @@ public final class ClassNames {
     }
 
     private static FlowCutException refused(String source, String cause) {
-        return new FlowCutException(ErrorType.CONFIG, source + ": " + cause);
+        return FlowCutException.config(source + ": " + cause);
     }
 }

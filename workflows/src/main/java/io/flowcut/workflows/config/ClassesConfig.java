@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Strict;
 import java.util.Optional;
@@ -74,8 +73,7 @@ public record ClassesConfig(
             ClassNames.check(ClassNames.split(names), "classes.names");
         }
         if (clusters > 0 && !(names.isEmpty() && examples.isEmpty())) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
+            throw FlowCutException.config(
                     "classes.clusters: clusters are for tracks without names; leave out the classes and examples");
         }
     }

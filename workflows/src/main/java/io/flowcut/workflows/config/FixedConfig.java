@@ -2,7 +2,6 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Strict;
 
@@ -33,8 +32,7 @@ public record FixedConfig(
 
     public FixedConfig {
         if (count > 0 && camera.equals(NEVER)) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
+            throw FlowCutException.config(
                     "fixed.count: individuals are counted by background subtraction, and fixed.camera is never");
         }
     }

@@ -6,6 +6,7 @@ import io.flowcut.workflows.upgrade.Strict;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,7 +87,6 @@ public record FootageConfig(
         }
     }
 
-    /** Whether a time is a frame number. */
     public static boolean isFrame(String time) {
         return time.endsWith("f");
     }
@@ -125,17 +125,8 @@ public record FootageConfig(
      * fractions if its numbers are at most 1, and one has a decimal point.
      */
     public FootageConfig inPercent() {
-        return new FootageConfig(
-                start,
-                end,
-                fps,
-                inPercent("footage.region", region),
-                inPercent("footage.ignore", ignore),
-                cropBars,
-                ignoreOverlays,
-                autoStride,
-                toneMap,
-                skipIdle);
+        String inside = inPercent("footage.region", region);
+        return Settings.with(this, Map.of("region", inside, "ignore", inPercent("footage.ignore", ignore)));
     }
 
     private static String inPercent(String key, String shapes) {
@@ -177,22 +168,19 @@ public record FootageConfig(
 
     /** The same for the frames from {@code first} to before {@code after}. */
     public FootageConfig between(int first, int after) {
-        return new FootageConfig(
-                first + "f", after + "f", fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle);
+        return Settings.with(this, Map.of("start", first + "f", "end", after + "f"));
     }
 
     /** The same at so many frames a second. */
     public FootageConfig at(double rate) {
-        return new FootageConfig(
-                start, end, rate, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle);
+        return Settings.with(this, Map.of("fps", rate));
     }
 
     public FootageConfig withoutToneMap() {
-        return new FootageConfig(
-                start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, false, skipIdle);
+        return Settings.with(this, Map.of("toneMap", false));
     }
 
     public FootageConfig withoutAutoStride() {
-        return new FootageConfig(start, end, fps, region, ignore, cropBars, ignoreOverlays, false, toneMap, skipIdle);
+        return Settings.with(this, Map.of("autoStride", false));
     }
 }

@@ -4,6 +4,7 @@ import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -85,22 +86,7 @@ public record NetworkConfig(
 
     /** The same network for images of another size. */
     public NetworkConfig sized(int newHeight, int newWidth) {
-        return new NetworkConfig(
-                backbone,
-                weights,
-                newHeight,
-                newWidth,
-                channels,
-                heads,
-                queries,
-                layers,
-                feedForward,
-                deformable,
-                encoderLayers,
-                motion,
-                look,
-                fineMasks,
-                head);
+        return Settings.with(this, Map.of("height", newHeight, "width", newWidth));
     }
 
     /** Whether it is a head on DINOv2, which sees single frames. Otherwise it is a Mask2Former, which sees clips. */

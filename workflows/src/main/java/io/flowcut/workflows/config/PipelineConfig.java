@@ -1,9 +1,9 @@
 package io.flowcut.workflows.config;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -65,18 +65,14 @@ public record PipelineConfig(
                         || detector.named()
                         || outline.byNetwork()
                         || (fixed.count() > 0 && prompts.given()))) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
-                    (fixed.count() > 0
-                                    ? "fixed.count: cannot be combined with prompts, "
-                                    : "fixed.camera=always: cannot be combined with ")
-                            + "a detector, a trained model, SAM or a network for features");
+            throw FlowCutException.config((fixed.count() > 0
+                            ? "fixed.count: cannot be combined with prompts, "
+                            : "fixed.camera=always: cannot be combined with ")
+                    + "a detector, a trained model, SAM or a network for features");
         }
         if (detector.named() && (prediction.named() || features.byNetwork())) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
-                    "detector.model: a detector cannot be combined with "
-                            + (prediction.named() ? "prediction.model" : "features.model=" + features.model()));
+            throw FlowCutException.config("detector.model: a detector cannot be combined with "
+                    + (prediction.named() ? "prediction.model" : "features.model=" + features.model()));
         }
     }
 
@@ -85,62 +81,21 @@ public record PipelineConfig(
         if (matching.minTrackScore() != MatchingConfig.DEFAULT.minTrackScore()) {
             return this;
         }
-        MatchingConfig before = new MatchingConfig(
-                matching.maxGap(),
-                matching.minIou(),
-                matching.relinkGap(),
-                matching.minTrackFrames(),
-                matching.minMaskScore(),
-                0);
-        return new PipelineConfig(
-                chunk,
-                flow,
-                features,
-                ncut,
-                crf,
-                before,
-                prediction,
-                dataset,
-                outline,
-                footage,
-                classes,
-                instances,
-                detector,
-                prompts,
-                fixed);
+        return Settings.with(this, Map.of("matching", Settings.with(matching, Map.of("minTrackScore", 0.0))));
     }
 
     /** The same with another way to name tracks. */
     public PipelineConfig with(ClassesConfig other) {
-        return with(other, prompts, fixed);
+        return Settings.with(this, Map.of("classes", other));
     }
 
     /** The settings of a video that has these prompts, or none. */
     public PipelineConfig with(Optional<PromptsConfig.Labels> labels) {
-        return with(classes, prompts.of(labels), fixed);
+        return Settings.with(this, Map.of("prompts", prompts.of(labels)));
     }
 
     public PipelineConfig with(FixedConfig other) {
-        return with(classes, prompts, other);
-    }
-
-    private PipelineConfig with(ClassesConfig otherClasses, PromptsConfig otherPrompts, FixedConfig otherFixed) {
-        return new PipelineConfig(
-                chunk,
-                flow,
-                features,
-                ncut,
-                crf,
-                matching,
-                prediction,
-                dataset,
-                outline,
-                footage,
-                otherClasses,
-                instances,
-                detector,
-                otherPrompts,
-                otherFixed);
+        return Settings.with(this, Map.of("fixed", other));
     }
 
     /** What a run with these settings does. */

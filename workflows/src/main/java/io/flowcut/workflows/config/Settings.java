@@ -1,6 +1,5 @@
 package io.flowcut.workflows.config;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.AddedFields;
 import java.lang.annotation.ElementType;
@@ -10,6 +9,7 @@ import java.lang.annotation.Target;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +94,28 @@ public final class Settings {
         }
     }
 
+    /** A copy of a config record in which the named components have other values. */
+    @SuppressWarnings("unchecked") // a record is final, so its class makes another T
+    public static <T extends Record> T with(T config, Map<String, ?> changed) {
+        RecordComponent[] components = config.getClass().getRecordComponents();
+        if (!Stream.of(components).map(RecordComponent::getName).toList().containsAll(changed.keySet())) {
+            throw new IllegalArgumentException(config.getClass() + " lacks one of " + changed.keySet());
+        }
+        Class<?>[] types = Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+        Object[] values = Stream.of(components)
+                .map(one -> changed.containsKey(one.getName())
+                        ? changed.get(one.getName())
+                        : AddedFields.value(one, config))
+                .toArray();
+        try {
+            return (T) config.getClass().getConstructor(types).newInstance(values);
+        } catch (ReflectiveOperationException e) {
+            throw e.getCause() instanceof FlowCutException invalid
+                    ? invalid
+                    : new IllegalStateException(config.getClass() + " cannot be built", e);
+        }
+    }
+
     /** The words that a setting allows; none where any will do. */
     public static List<String> words(Setting setting) {
         Stream<String> constants = Stream.of(setting.orConstantOf())
@@ -153,8 +175,7 @@ public final class Settings {
 
     /** The exception for a value that a key cannot take. */
     public static FlowCutException invalid(String key, @Nullable Object value, String allowed) {
-        return new FlowCutException(
-                ErrorType.CONFIG,
+        return FlowCutException.config(
                 key + ": " + value + " is not allowed" + (allowed.isEmpty() ? "" : "; allowed: " + allowed));
     }
 

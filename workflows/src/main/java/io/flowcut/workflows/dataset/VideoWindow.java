@@ -237,13 +237,11 @@ final class VideoWindow {
         status.show();
     }
 
-    /** Writes the masks of a video. */
     private VideoOutcome export(Video video, VideoResult result) {
         exports++;
         try {
             StepStats written = activities
-                    .to("Write the masks of "
-                            + Markdown.code(result.info().source().videoId()))
+                    .to("Write the masks of " + Markdown.code(result.videoId()))
                     .exportMasks(new ExportRequest(result, request.config(), request.output()));
             return new VideoOutcome(
                     video.entry.position(),

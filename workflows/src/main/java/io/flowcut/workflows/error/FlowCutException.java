@@ -21,23 +21,38 @@ public class FlowCutException extends RuntimeException {
         return String.valueOf(text).strip().replaceAll("\\s*\\R\\s*", "; ");
     }
 
-    /** What kind of failure this is. */
     public ErrorType type() {
         return type;
     }
 
+    /** Throws this again unless it is of the type that the caller can handle. */
+    public void rethrowUnless(ErrorType handled) {
+        if (type != handled) {
+            throw this;
+        }
+    }
+
+    /** A setting, an option or a variable that cannot be used. */
+    public static FlowCutException config(String message) {
+        return config(message, null);
+    }
+
+    public static FlowCutException config(String message, @Nullable Throwable thrown) {
+        return new FlowCutException(ErrorType.CONFIG, message, thrown);
+    }
+
     /** An input that cannot be used; {@code source} is the file or URI, {@code cause} one short clause. */
-    public static FlowCutException badInput(String source, String cause) {
+    public static FlowCutException badInput(Object source, String cause) {
         return new FlowCutException(ErrorType.BAD_INPUT, source + ": " + cause);
     }
 
     /** An object that should be in the store and is missing or damaged. */
-    public static FlowCutException lost(String source, String cause, @Nullable Throwable thrown) {
+    public static FlowCutException lost(Object source, String cause, @Nullable Throwable thrown) {
         return new FlowCutException(ErrorType.LOST_ARTIFACT, source + ": " + cause, thrown);
     }
 
     /** A store that cannot be read or written. */
-    public static FlowCutException storage(String source, String cause, @Nullable Throwable thrown) {
+    public static FlowCutException storage(Object source, String cause, @Nullable Throwable thrown) {
         return new FlowCutException(ErrorType.STORAGE, source + ": " + cause, thrown);
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 
 /** Understands the request, and puts the dataset together. */
 public final class AssembleDatasetImpl implements RequestWorkflows.AssembleDataset {
-    private final ActivityStubs<RequestActivities> activities = Requests.activities();
+    private final ActivityStubs<RequestActivities> activities = Requests.activities(RequestActivities.class);
     private final AssemblyWorkflowImpl assembly = new AssemblyWorkflowImpl();
 
     @Override

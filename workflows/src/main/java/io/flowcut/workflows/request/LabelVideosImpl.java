@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 public final class LabelVideosImpl extends Labelling<LabelResult> implements RequestWorkflows.LabelVideos {
     private static final Logger LOG = Workflow.getLogger(LabelVideosImpl.class);
 
-    private final ActivityStubs<RequestActivities> activities = Requests.activities();
+    private final ActivityStubs<RequestActivities> activities = Requests.activities(RequestActivities.class);
     private Object asked = "";
     private Optional<OpenedLabels> opened = Optional.empty();
 

@@ -13,10 +13,6 @@ import java.util.function.Supplier;
 final class Requests {
     private Requests() {}
 
-    static ActivityStubs<RequestActivities> activities() {
-        return activities(RequestActivities.class);
-    }
-
     static <A> ActivityStubs<A> activities(Class<A> type) {
         return ActivityStubs.onCpu(type, Duration.ofMinutes(1));
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Understands the request, and trains the model. */
 public final class TrainModelImpl extends Training implements RequestWorkflows.TrainModel {
-    private final ActivityStubs<RequestActivities> activities = Requests.activities();
+    private final ActivityStubs<RequestActivities> activities = Requests.activities(RequestActivities.class);
     private Object asked = "";
 
     @Override

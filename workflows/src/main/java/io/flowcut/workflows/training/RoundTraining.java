@@ -60,7 +60,6 @@ final class RoundTraining {
         return state;
     }
 
-    /** What is trained on. */
     TrainingData data() {
         return data;
     }
@@ -111,7 +110,7 @@ final class RoundTraining {
         return Math.min(next, loop.steps());
     }
 
-    /** The step to be validated before any other is taken: where a leg was to end and no figure is known yet. */
+    /** The step to be validated before any other is taken: where a leg was to end and no metric is known yet. */
     private boolean waitsForJudgement() {
         return state.step() > 0
                 && !judgedAt(state.step())
@@ -182,9 +181,9 @@ final class RoundTraining {
         }
         status.stage("validate");
         status.awaitRunning();
-        Validation figures = activities
+        Validation metrics = activities
                 .to("Validate the model of step " + model.step())
                 .validateModel(new ValidationRequest(data, request.config(), model.files(), model.step()));
-        state = state.judged(new TrainedModel(model.step(), model.files(), Optional.of(figures)));
+        state = state.judged(new TrainedModel(model.step(), model.files(), Optional.of(metrics)));
     }
 }

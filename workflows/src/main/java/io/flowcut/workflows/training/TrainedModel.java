@@ -9,15 +9,15 @@ import java.util.Optional;
  *
  * @param step steps that it was trained for
  * @param files list of the model's files in the store
- * @param validation its figures; empty when the dataset keeps nothing for validation
+ * @param validation its metrics; empty when the dataset keeps nothing for validation
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record TrainedModel(long step, ArtifactRef files, Optional<Validation> validation) {
 
     /** Whether this model is known to be better than another. */
     boolean betterThan(Optional<TrainedModel> other) {
-        double figure = validation.map(Validation::ap50).orElse(0.0);
+        double metric = validation.map(Validation::ap50).orElse(0.0);
         return other.isEmpty()
-                || figure > other.get().validation().map(Validation::ap50).orElse(0.0);
+                || metric > other.get().validation().map(Validation::ap50).orElse(0.0);
     }
 }

@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 
 /**
  * Rounds of training. The first learns from the dataset; each later one from the predictions of the one before, and
- * counts only if its figures are better: otherwise it is the last, and the best model is kept.
+ * counts only if its metrics are better: otherwise it is the last, and the best model is kept.
  */
 public abstract class Training implements TrainingControls {
     /** Name of the memo that leads to the run on the tracking server. */
@@ -192,7 +192,7 @@ public abstract class Training implements TrainingControls {
     private RoundResult result(TrainingData data, RoundTraining rounds) {
         RoundState state = rounds.state();
         TrainedModel model = state.best().orElseThrow();
-        boolean counts = model.betterThan(bestModel());
+        boolean counts = model.betterThan(best().map(RoundResult::model));
         return new RoundResult(
                 state.round(),
                 data,
@@ -211,10 +211,6 @@ public abstract class Training implements TrainingControls {
     /** The last round that counts. */
     private Optional<RoundResult> best() {
         return finished.stream().filter(RoundResult::counts).reduce((first, second) -> second);
-    }
-
-    private Optional<TrainedModel> bestModel() {
-        return best().map(RoundResult::model);
     }
 
     private TrainingResult publish(TrainingRequest request, TrainingData first) {

@@ -31,6 +31,16 @@ public record VideoResult(
         naming = naming == null ? Optional.empty() : naming;
     }
 
+    public String videoId() {
+        return info.source().videoId();
+    }
+
+    /** The same of a video that lies elsewhere now. */
+    public VideoResult at(String uri) {
+        return new VideoResult(
+                info.at(uri), chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, shots, naming);
+    }
+
     /** The same after one more step. */
     public VideoResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();

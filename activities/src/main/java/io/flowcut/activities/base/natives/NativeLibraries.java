@@ -63,7 +63,7 @@ public final class NativeLibraries {
 
     /** Begins to load OpenBLAS and OpenCV on a thread of its own. Whoever needs them waits for it, and is told how it went. */
     public static void begin() {
-        Thread loading = new Thread(() -> Pictures.LIBRARIES.libraries(), "native libraries");
+        Thread loading = new Thread(() -> Images.LIBRARIES.libraries(), "native libraries");
         loading.setDaemon(true);
         loading.start();
     }
@@ -75,7 +75,7 @@ public final class NativeLibraries {
      */
     public static void load() {
         UserCache.holdLibraries();
-        Pictures.LIBRARIES.require();
+        Images.LIBRARIES.require();
     }
 
     /**
@@ -89,7 +89,7 @@ public final class NativeLibraries {
     }
 
     /** Its initialisation loads, so that the runtime lets one thread do it and the others wait. */
-    private static final class Pictures {
+    private static final class Images {
         static final Loaded LIBRARIES = Loaded.of(
                 "OpenCV",
                 Pointer.class,

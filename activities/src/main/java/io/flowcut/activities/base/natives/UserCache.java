@@ -1,6 +1,5 @@
 package io.flowcut.activities.base.natives;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,10 +115,8 @@ public final class UserCache {
             }
             return own;
         } catch (IOException e) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
-                    "no folder for the cache can be written (" + e.getMessage() + "); set HOME or XDG_CACHE_HOME",
-                    e);
+            throw FlowCutException.config(
+                    "no folder for the cache can be written (" + e.getMessage() + "); set HOME or XDG_CACHE_HOME", e);
         }
     }
 }

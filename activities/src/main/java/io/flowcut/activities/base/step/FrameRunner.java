@@ -57,11 +57,17 @@ public final class FrameRunner {
             RecordStore store,
             StepProgress progress) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            int reused = store.has(key.hex()) ? frames.size() : 0;
-            if (reused == 0) {
-                compute(key, frames, steps, store, progress, time);
+            if (store.has(key.hex())) {
+                return new StepStats(key.step(), 0, frames.size(), time.seconds());
             }
-            return new StepStats(key.step(), frames.size() - reused, reused, time.seconds());
+            try (FrameStep<I> step = steps.get();
+                    Chunk<I> chunk = new Chunk<>(step, frames, progress.attempt())) {
+                IntConsumer told = written -> progress.done(new StepStats(key.step(), written, 0, time.seconds()));
+                store.write(key.hex(), out -> chunk.handTo(record -> Records.append(out, record), told));
+            } catch (OutOfMemoryError e) {
+                throw outOfMemory(key, frames, e);
+            }
+            return new StepStats(key.step(), frames.size(), 0, time.seconds());
         }
     }
 
@@ -118,28 +124,8 @@ public final class FrameRunner {
         }
     }
 
-    /** Takes a record. */
     private interface Sink {
         void accept(byte[] record) throws IOException;
-    }
-
-    private <I> void compute(
-            StepKey key,
-            FrameRange frames,
-            Supplier<? extends FrameStep<I>> steps,
-            RecordStore store,
-            StepProgress progress,
-            SharedTime.Share time) {
-        try (FrameStep<I> step = steps.get();
-                Chunk<I> chunk = new Chunk<>(step, frames, progress.attempt())) {
-            store.write(
-                    key.hex(),
-                    out -> chunk.handTo(
-                            record -> Records.append(out, record),
-                            written -> progress.done(new StepStats(key.step(), written, 0, time.seconds()))));
-        } catch (OutOfMemoryError e) {
-            throw outOfMemory(key, frames, e);
-        }
     }
 
     private static FlowCutException outOfMemory(StepKey key, FrameRange frames, OutOfMemoryError e) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,12 +24,6 @@ public final class FrameWorkers implements AutoCloseable {
     private long used;
     private long peak;
     private int waiting;
-
-    private FrameWorkers(ExecutorService executor, int threads, long limit) {
-        this.executor = executor;
-        this.threads = threads;
-        this.limit = limit;
-    }
 
     /** A task in the queue of the threads. */
     private record Ranked(int place, long order, Runnable task) implements Runnable, Comparable<Ranked> {
@@ -55,15 +50,16 @@ public final class FrameWorkers implements AutoCloseable {
      */
     public static FrameWorkers of(int threads, long bytes) {
         NativeLibraries.load();
+        return new FrameWorkers(threads, bytes);
+    }
+
+    private FrameWorkers(int threads, long limit) {
+        this.threads = threads;
+        this.limit = limit;
         AtomicInteger number = new AtomicInteger();
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                0,
-                TimeUnit.SECONDS,
-                new PriorityBlockingQueue<>(),
-                task -> Daemons.named("frames-" + number.incrementAndGet()).newThread(task));
-        return new FrameWorkers(pool, threads, bytes);
+        ThreadFactory named =
+                task -> Daemons.named("frames-" + number.incrementAndGet()).newThread(task);
+        executor = new ThreadPoolExecutor(threads, threads, 0, TimeUnit.SECONDS, new PriorityBlockingQueue<>(), named);
     }
 
     /** Frames that are computed at a time. */
@@ -128,7 +124,6 @@ public final class FrameWorkers implements AutoCloseable {
         return used;
     }
 
-    /** Callers that wait for memory. */
     synchronized int waiting() {
         return waiting;
     }

@@ -1,7 +1,8 @@
 package io.flowcut.activities.base.step;
 
-import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,8 +16,8 @@ import java.util.function.Supplier;
 public final class Lending<T> implements AutoCloseable {
     private final Supplier<T> make;
     private final Consumer<T> dispose;
-    private final Deque<T> free = new ArrayDeque<>();
-    private boolean closed;
+    private final Deque<T> free = new ConcurrentLinkedDeque<>();
+    private volatile boolean closed;
 
     /**
      * @param make makes an instance
@@ -29,43 +30,24 @@ public final class Lending<T> implements AutoCloseable {
 
     /** Lends an instance for the time of a call. */
     public <R> R with(Function<T, R> call) {
-        T instance = take();
+        // The last one used: its memory is warm.
+        T instance = Objects.requireNonNullElseGet(free.poll(), make);
         try {
             return call.apply(instance);
         } finally {
-            giveBack(instance);
-        }
-    }
-
-    private T take() {
-        synchronized (this) {
-            if (!free.isEmpty()) {
-                // The last one used: its memory is warm.
-                return free.pop();
+            free.push(instance);
+            if (closed) {
+                close();
             }
         }
-        return make.get();
-    }
-
-    private void giveBack(T instance) {
-        synchronized (this) {
-            if (!closed) {
-                free.push(instance);
-                return;
-            }
-        }
-        dispose.accept(instance);
     }
 
     /** Lets go of all instances; those that are lent follow when they come back. */
     @Override
     public void close() {
-        Deque<T> last;
-        synchronized (this) {
-            closed = true;
-            last = new ArrayDeque<>(free);
-            free.clear();
+        closed = true;
+        for (T instance = free.poll(); instance != null; instance = free.poll()) {
+            dispose.accept(instance);
         }
-        last.forEach(dispose);
     }
 }

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Files wherever they lie: each location says which file system serves it. S3 is reached when it is first needed. */
 public final class AnyFiles implements FileSystem, AutoCloseable {
-    private final FileSystem disk = DiskFiles.FAST;
     private final StorageOptions options;
     private final StorageListener listener;
     private final S3Sizes sizes;
@@ -29,7 +28,7 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     }
 
     private FileSystem of(Location place) {
-        return place.path().isPresent() ? disk : new S3Files(connection());
+        return place.path().isPresent() ? DiskFiles.FAST : new S3Files(connection());
     }
 
     private synchronized S3Connection connection() {

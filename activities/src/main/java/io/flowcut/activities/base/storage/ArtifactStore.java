@@ -1,6 +1,7 @@
 package io.flowcut.activities.base.storage;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -95,7 +96,8 @@ public class ArtifactStore implements RecordStore {
     /** Begins an object whose size is not known beforehand. */
     public ArtifactSink create(String mediaType) {
         return new ArtifactSink(files, folder("tmp"), (sha256, size) -> {
-            listener.artifactWritten(size);
+            listener.count(Quantity.ARTIFACTS_WRITTEN, 1);
+            listener.count(Quantity.BYTES_WRITTEN, size);
             return reference(mediaType, sha256, size);
         });
     }
@@ -104,7 +106,6 @@ public class ArtifactStore implements RecordStore {
         return new ArtifactRef(object(sha256).uri(), mediaType, sha256, size);
     }
 
-    /** Reads a whole object. */
     public byte[] read(ArtifactRef ref) {
         try (InputStream in = open(ref)) {
             return in.readAllBytes();
@@ -119,9 +120,9 @@ public class ArtifactStore implements RecordStore {
      */
     public InputStream open(ArtifactRef ref) {
         Location place = object(ref.sha256());
-        InputStream content =
-                files.open(place).orElseThrow(() -> FlowCutException.lost(place.toString(), "missing", null));
-        listener.artifactRead(ref.size());
+        InputStream content = files.open(place).orElseThrow(() -> FlowCutException.lost(place, "missing", null));
+        listener.count(Quantity.ARTIFACTS_READ, 1);
+        listener.count(Quantity.BYTES_READ, ref.size());
         return new Verified(content, ref);
     }
 
@@ -186,17 +187,17 @@ public class ArtifactStore implements RecordStore {
     /** A second reading tells content that was damaged on its way from content that is damaged where it lies. */
     private FlowCutException corrupt(ArtifactRef ref) {
         Location place = object(ref.sha256());
-        listener.corrupted(place.toString());
+        listener.count(Quantity.CORRUPTED, 1);
         try (InputStream in = files.open(place).orElseGet(InputStream::nullInputStream)) {
             if (new Sha256().stream(in).hex().equals(ref.sha256())) {
-                return FlowCutException.storage(place.toString(), "damaged on its way", null);
+                return FlowCutException.storage(place, "damaged on its way", null);
             }
         } catch (IOException e) {
             return DiskFiles.failure(place, e);
         }
         delete(ref);
         return FlowCutException.lost(
-                place.toString(), "content does not match its SHA-256; removed, so that it is computed again", null);
+                place, "content does not match its SHA-256; removed, so that it is computed again", null);
     }
 
     /** What a step's key produced, as it is stored; the URI is made anew, for the store may have moved. */

@@ -57,7 +57,7 @@ public final class DiskFiles implements FileSystem {
         Path path = path(place);
         if (!Files.exists(path)) {
             if (Files.isSymbolicLink(path)) {
-                throw FlowCutException.badInput(place.toString(), "a link that leads nowhere");
+                throw FlowCutException.badInput(place, "a link that leads nowhere");
             }
             return Optional.empty();
         }
@@ -310,6 +310,6 @@ public final class DiskFiles implements FileSystem {
                         ? "interrupted"
                         : text == null ? e.getClass().getSimpleName() : text;
         return FlowCutException.storage(
-                place.toString(), cause.contains("No space left") ? "no space left on the disk" : cause, e);
+                place, cause.contains("No space left") ? "no space left on the disk" : cause, e);
     }
 }

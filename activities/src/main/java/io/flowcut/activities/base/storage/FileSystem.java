@@ -91,8 +91,7 @@ public interface FileSystem {
 
     /** Copies a file, in place of one that may be there. */
     default void copy(Location from, Location to) {
-        try (InputStream in =
-                open(from).orElseThrow(() -> FlowCutException.storage(from.toString(), "missing", null))) {
+        try (InputStream in = open(from).orElseThrow(() -> FlowCutException.storage(from, "missing", null))) {
             write(to, in::transferTo);
         } catch (IOException e) {
             throw DiskFiles.failure(from, e);
@@ -113,12 +112,10 @@ public interface FileSystem {
     /** Deletes files; those that are not there do not matter. */
     void delete(Collection<Location> files);
 
-    /** Deletes a file that may be there. */
     default void delete(Location file) {
         delete(List.of(file));
     }
 
-    /** Deletes all that lies below a folder. */
     void deleteAll(Location folder);
 
     /**

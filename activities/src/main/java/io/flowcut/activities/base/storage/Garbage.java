@@ -100,9 +100,7 @@ public final class Garbage {
         } catch (IOException e) {
             throw FlowCutException.storage(ref.sha256(), "cannot be read: " + e.getMessage(), e);
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.LOST_ARTIFACT) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.LOST_ARTIFACT);
             LOG.warn("what it leads to is not kept: {}", e.getMessage());
         }
     }

@@ -1,11 +1,16 @@
 package io.flowcut.activities.base.storage;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 
 /** JSON as the program writes it where nothing else is asked of it. */
 public final class Json {
@@ -50,6 +55,21 @@ public final class Json {
         } catch (IOException e) {
             throw new IllegalStateException(type.getSimpleName() + " that this process wrote cannot be read", e);
         }
+    }
+
+    /** Hands over the objects in a file of JSON lines, and closes it. An object that lacks a field counts as damaged. */
+    public static <T> void readLines(InputStream in, Class<T> type, Consumer<T> action) throws IOException {
+        try (in;
+                MappingIterator<T> lines = complete(type).readValues(in)) {
+            while (lines.hasNextValue()) {
+                action.accept(lines.nextValue());
+            }
+        }
+    }
+
+    /** A reader that refuses an object which lacks a field. */
+    public static ObjectReader complete(Class<?> type) {
+        return COMPACT.readerFor(type).with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
     }
 
     private static String text(JsonMapper mapper, Object value) {

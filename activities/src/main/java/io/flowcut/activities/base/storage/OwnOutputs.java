@@ -22,7 +22,7 @@ public final class OwnOutputs {
             OutputNames.REPORT,
             OutputNames.REPORT + ".tmp",
             OutputNames.SUMMARY);
-    private static final Pattern PICTURE_OR_VIDEO = Pattern.compile("\\.(png|jpg|mp4)$");
+    private static final Pattern IMAGE_OR_VIDEO = Pattern.compile("\\.(png|jpg|mp4)$");
     /** An artifact store that lies in an input folder. */
     private static final Pattern ARTIFACT = Pattern.compile("[0-9a-f]{64}");
 
@@ -30,11 +30,8 @@ public final class OwnOutputs {
 
     /** Those of the names in a folder that this program wrote. */
     public static Set<String> among(FileSystem files, Location folder, Collection<String> names) {
-        Set<String> own = new HashSet<>();
         boolean marked = names.contains(OutputNames.OWN);
-        if (marked) {
-            own.addAll(exports(files, folder));
-        }
+        Set<String> own = new HashSet<>(marked ? exports(files, folder) : Set.of());
         boolean run = marked || names.contains(OutputNames.SUMMARY);
         for (String name : names) {
             if ((run && OF_RUNS.contains(name)) || ARTIFACT.matcher(name).matches()) {
@@ -56,14 +53,14 @@ public final class OwnOutputs {
     }
 
     /**
-     * Remembers what is exported to a folder, as far as it could be taken for an input: folders, pictures and videos.
+     * Remembers what is exported to a folder, as far as it could be taken for an input: folders, images and videos.
      *
      * @param path of a file in the folder, with {@code /} between its parts
      */
     public static void exported(FileSystem files, Location folder, String path) {
         int slash = path.indexOf('/');
         String name = slash < 0 ? path : path.substring(0, slash);
-        if (slash < 0 && !PICTURE_OR_VIDEO.matcher(name).find()) {
+        if (slash < 0 && !IMAGE_OR_VIDEO.matcher(name).find()) {
             return;
         }
         Set<String> names = new TreeSet<>(exports(files, folder));

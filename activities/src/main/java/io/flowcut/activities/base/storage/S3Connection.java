@@ -1,6 +1,6 @@
 package io.flowcut.activities.base.storage;
 
-import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -145,23 +145,17 @@ final class S3Connection implements AutoCloseable {
             return chain.getRegion();
         } catch (SdkClientException e) {
             if (options.endpoint().isEmpty()) {
-                throw new FlowCutException(
-                        ErrorType.CONFIG,
+                throw FlowCutException.config(
                         "storage.region: none is set, and neither AWS_REGION nor a profile names one");
             }
             return Region.US_EAST_1;
         }
     }
 
-    /** Counts repeated calls. */
     private record RetryCounter(StorageListener listener) implements MetricPublisher {
         @Override
         public void publish(MetricCollection call) {
-            for (Integer retries : call.metricValues(CoreMetric.RETRY_COUNT)) {
-                if (retries > 0) {
-                    listener.retried(retries);
-                }
-            }
+            call.metricValues(CoreMetric.RETRY_COUNT).forEach(retries -> listener.count(Quantity.RETRIES, retries));
         }
 
         @Override
@@ -179,7 +173,7 @@ final class S3Connection implements AutoCloseable {
         try (S3Client quick = open(CHECK_ATTEMPTS)) {
             quick.headBucket(request -> request.bucket(place.bucket()));
         } catch (SdkException e) {
-            throw isMissing(e) ? FlowCutException.storage(place.toString(), "no such bucket", null) : failure(place, e);
+            throw isMissing(e) ? FlowCutException.storage(place, "no such bucket", null) : failure(place, e);
         }
     }
 
@@ -188,7 +182,7 @@ final class S3Connection implements AutoCloseable {
         if (failures > options.retries()) {
             return false;
         }
-        listener.retried(1);
+        listener.count(Quantity.RETRIES, 1);
         try {
             Thread.sleep(PAUSES.computeDelay(failures).toMillis());
             return true;
@@ -205,7 +199,7 @@ final class S3Connection implements AutoCloseable {
 
     /** The failure of a call. The SDK's exception stays out: its text may hold the signed request, and causes travel. */
     static FlowCutException failure(Location place, SdkException e) {
-        return FlowCutException.storage(place.toString(), cause(e), null);
+        return FlowCutException.storage(place, cause(e), null);
     }
 
     private static String cause(SdkException e) {

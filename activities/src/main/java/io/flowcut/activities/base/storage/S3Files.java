@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -176,7 +177,7 @@ final class S3Files implements FileSystem {
                     if (count > 0) {
                         position += count;
                         failures = 0;
-                        connection.listener().downloaded(count);
+                        connection.listener().count(Quantity.BYTES_DOWNLOADED, count);
                         return count;
                     }
                     goOn("it ends early");
@@ -191,7 +192,7 @@ final class S3Files implements FileSystem {
             failures++;
             body.abort();
             if (!connection.pause(failures)) {
-                throw FlowCutException.storage(file.toString(), "cannot be read: " + cause, null);
+                throw FlowCutException.storage(file, "cannot be read: " + cause, null);
             }
             try {
                 body = client.getObject(request(position, etag));
@@ -217,7 +218,7 @@ final class S3Files implements FileSystem {
 
     @Override
     public void copy(Location from, Location to) {
-        copy(object(from).orElseThrow(() -> FlowCutException.storage(from.toString(), "missing", null)), to);
+        copy(object(from).orElseThrow(() -> FlowCutException.storage(from, "missing", null)), to);
     }
 
     private void copy(Entry from, Location to) {
@@ -263,11 +264,9 @@ final class S3Files implements FileSystem {
     private void deleteOne(Location file) {
         try {
             client.deleteObject(request -> request.bucket(file.bucket()).key(file.key()));
-        } catch (NoSuchBucketException e) {
-            throw S3Connection.failure(file, e);
         } catch (SdkException e) {
             // AWS is content when there is nothing to delete, Google is not.
-            if (!S3Connection.isMissing(e)) {
+            if (e instanceof NoSuchBucketException || !S3Connection.isMissing(e)) {
                 throw S3Connection.failure(file, e);
             }
         }

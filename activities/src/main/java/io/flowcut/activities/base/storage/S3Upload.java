@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,7 +98,7 @@ final class S3Upload implements FileSystem.Draft {
                                 .contentMD5(md5(0, size))
                                 .overrideConfiguration(S3Connection.timeFor(size)),
                         body(0, size));
-        connection.listener().uploaded(size);
+        connection.listener().count(Quantity.BYTES_UPLOADED, size);
     }
 
     /** Sends a part; returns its ETag. */
@@ -113,7 +114,7 @@ final class S3Upload implements FileSystem.Draft {
                                 .overrideConfiguration(S3Connection.timeFor(part.size())),
                         body(part.from(), part.size()))
                 .eTag();
-        connection.listener().uploaded(part.size());
+        connection.listener().count(Quantity.BYTES_UPLOADED, part.size());
         return etag;
     }
 

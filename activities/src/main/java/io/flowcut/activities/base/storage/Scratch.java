@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -194,13 +195,13 @@ public final class Scratch implements RecordStore {
         try {
             if (has(sha256) && (verified.contains(sha256) || Sha256.of(copy).equals(sha256))) {
                 verified.add(sha256);
-                listener.cacheHit();
+                listener.count(Quantity.CACHE_HITS, 1);
                 return Optional.of(copy);
             }
         } catch (IOException e) {
             LOG.debug("{}: is fetched again: {}", copy, e.toString());
         }
-        listener.cacheMiss();
+        listener.count(Quantity.CACHE_MISSES, 1);
         return fetch(files, file, bytes -> {})
                 .filter(fetched -> fetched.sha256().equals(sha256))
                 .map(Copy::path);
@@ -244,7 +245,7 @@ public final class Scratch implements RecordStore {
                     disk.delete(old.location());
                     verified.remove(key);
                     total -= old.size();
-                    listener.cacheEvicted(old.size());
+                    listener.count(Quantity.BYTES_EVICTED, old.size());
                 }
             }
         }

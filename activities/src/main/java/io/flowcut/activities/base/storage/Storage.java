@@ -1,8 +1,6 @@
 package io.flowcut.activities.base.storage;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * What a process reads from and writes to: its artifact store, inputs and outputs wherever they lie, and scratch, which is
  * opened when it is first needed. Thread-safe.
  */
-public final class Storage implements AutoCloseable {
+public class Storage implements AutoCloseable {
     private final StorageOptions options;
     private final StorageListener listener;
     private final AnyFiles connections;
@@ -43,8 +41,7 @@ public final class Storage implements AutoCloseable {
         try {
             root = Location.of(options.uri());
         } catch (FlowCutException e) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
+            throw FlowCutException.config(
                     "storage.uri: " + Redaction.of(options.uri())
                             + " is not allowed; allowed: a folder, a file: URI, or s3://bucket/prefix",
                     e);
@@ -59,20 +56,6 @@ public final class Storage implements AutoCloseable {
                 root.path().isPresent() ? around.apply(DiskFiles.DURABLE) : files, root, listener, options.scratch());
     }
 
-    private Storage(ArtifactStore artifacts, Path scratch) {
-        options = new StorageOptions("", "", "", false, "", 0, scratch, 1L << 30, Set.of());
-        listener = StorageListener.NONE;
-        connections = new AnyFiles(options, listener, S3Sizes.STANDARD);
-        files = connections;
-        this.artifacts = artifacts;
-    }
-
-    /** Files of this machine beside an artifact store that is open already. */
-    public static Storage local(ArtifactStore artifacts) {
-        return new Storage(artifacts, WorkFolder.parent().resolve("flowcut-scratch"));
-    }
-
-    /** What steps made. */
     public ArtifactStore artifacts() {
         return artifacts;
     }
@@ -104,7 +87,6 @@ public final class Storage implements AutoCloseable {
         return scratch;
     }
 
-    /** Closes connections. */
     @Override
     public void close() {
         connections.close();

@@ -2,33 +2,25 @@ package io.flowcut.activities.base.storage;
 
 /** Is told what goes in and out of storage, for metrics. Called from many threads; must be quick and not throw. */
 public interface StorageListener {
-    /** Takes no notice. */
-    StorageListener NONE = new StorageListener() {};
+    StorageListener NONE = (quantity, amount) -> {};
 
-    /** An object of S3 was needed, and scratch had it. */
-    default void cacheHit() {}
+    enum Quantity {
+        /** Objects of S3 that were needed, and that scratch had. */
+        CACHE_HITS,
+        CACHE_MISSES,
+        /** Of objects that left scratch to make room. */
+        BYTES_EVICTED,
+        ARTIFACTS_READ,
+        BYTES_READ,
+        ARTIFACTS_WRITTEN,
+        BYTES_WRITTEN,
+        BYTES_DOWNLOADED,
+        BYTES_UPLOADED,
+        /** Calls to S3 that were repeated after a failure that may pass. */
+        RETRIES,
+        /** Objects whose content did not match its SHA-256. */
+        CORRUPTED
+    }
 
-    /** An object of S3 was needed, and scratch lacked it. */
-    default void cacheMiss() {}
-
-    /** An object left scratch to make room. */
-    default void cacheEvicted(long bytes) {}
-
-    /** Bytes of an artifact were read by a step. */
-    default void artifactRead(long bytes) {}
-
-    /** An artifact was written by a step. */
-    default void artifactWritten(long bytes) {}
-
-    /** Bytes came from S3. */
-    default void downloaded(long bytes) {}
-
-    /** Bytes went to S3. */
-    default void uploaded(long bytes) {}
-
-    /** Calls to S3 were repeated after a failure that may pass. */
-    default void retried(int calls) {}
-
-    /** Content did not match its SHA-256; {@code where} names the object or the file. */
-    default void corrupted(String where) {}
+    void count(Quantity quantity, long amount);
 }

@@ -19,7 +19,7 @@ public final class WorkFolder implements AutoCloseable {
             path = Files.createTempDirectory(
                     Files.isDirectory(parent) ? parent : Files.createDirectories(parent), "flowcut-");
         } catch (IOException e) {
-            throw FlowCutException.storage(parent.toString(), "no folder can be made there: " + e.getMessage(), e);
+            throw FlowCutException.storage(parent, "no folder can be made there: " + e.getMessage(), e);
         }
     }
 
@@ -28,7 +28,6 @@ public final class WorkFolder implements AutoCloseable {
         return Path.of(System.getProperty("java.io.tmpdir"));
     }
 
-    /** Where it lies. */
     public Path path() {
         return path;
     }

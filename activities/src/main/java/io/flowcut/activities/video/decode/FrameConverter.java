@@ -37,23 +37,23 @@ public final class FrameConverter implements AutoCloseable {
      * @param toneMapped whether an HDR frame is converted to SDR
      * @throws IllegalStateException when FFmpeg cannot convert this pixel format
      */
-    RgbImage convert(AVFrame picture, FrameSize size, boolean toneMapped) {
-        Optional<ToneMap> hdr = ToneMap.of(picture).filter(any -> toneMapped);
+    RgbImage convert(AVFrame frame, FrameSize size, boolean toneMapped) {
+        Optional<ToneMap> hdr = ToneMap.of(frame).filter(any -> toneMapped);
         int width = size.width();
         int height = size.height();
         try (PointerScope scope = new PointerScope()) {
             reserve(hdr.isPresent() ? 2 * width : width, height);
-            prepare(picture, size, hdr.isPresent() ? avutil.AV_PIX_FMT_RGB48 : avutil.AV_PIX_FMT_RGB24);
+            prepare(frame, size, hdr.isPresent() ? avutil.AV_PIX_FMT_RGB48 : avutil.AV_PIX_FMT_RGB24);
             PointerPointer<BytePointer> planes = new PointerPointer<>(rows, null, null, null);
             IntPointer strides = new IntPointer(stride, 0, 0, 0);
             int converted = swscale.sws_scale(
-                    context, new PointerPointer<>(picture), picture.linesize(), 0, picture.height(), planes, strides);
+                    context, new PointerPointer<>(frame), frame.linesize(), 0, frame.height(), planes, strides);
             if (converted != height) {
                 throw new IllegalStateException("the frame's pixel format cannot be converted");
             }
         }
         byte[] pixels = new byte[3 * width * height];
-        boolean wide = picture.color_primaries() != avutil.AVCOL_PRI_BT709;
+        boolean wide = frame.color_primaries() != avutil.AVCOL_PRI_BT709;
         byte[] deep = new byte[6 * width];
         for (int row = 0; row < height; row++) {
             rows.position((long) row * stride);
@@ -84,12 +84,12 @@ public final class FrameConverter implements AutoCloseable {
         }
     }
 
-    private void prepare(AVFrame picture, FrameSize size, int target) {
+    private void prepare(AVFrame frame, FrameSize size, int target) {
         SwsContext prepared = swscale.sws_getCachedContext(
                 context,
-                picture.width(),
-                picture.height(),
-                picture.format(),
+                frame.width(),
+                frame.height(),
+                frame.format(),
                 size.width(),
                 size.height(),
                 target,
@@ -103,18 +103,18 @@ public final class FrameConverter implements AutoCloseable {
             throw new IllegalStateException("the frame's pixel format cannot be converted");
         }
         context = prepared;
-        AVPixFmtDescriptor format = avutil.av_pix_fmt_desc_get(picture.format());
+        AVPixFmtDescriptor format = avutil.av_pix_fmt_desc_get(frame.format());
         if ((format.flags() & (avutil.AV_PIX_FMT_FLAG_RGB | avutil.AV_PIX_FMT_FLAG_PAL)) == 0) {
-            IntPointer coefficients = swscale.sws_getCoefficients(picture.colorspace());
+            IntPointer coefficients = swscale.sws_getCoefficients(frame.colorspace());
             IntPointer plain = swscale.sws_getCoefficients(swscale.SWS_CS_DEFAULT);
-            int full = isFullRange(picture, format) ? 1 : 0;
+            int full = isFullRange(frame, format) ? 1 : 0;
             swscale.sws_setColorspaceDetails(context, coefficients, full, plain, 1, 0, 1 << 16, 1 << 16);
         }
     }
 
     /** What the stream says; where it says nothing, grey and the formats of JPEG use all 256 levels. */
-    private static boolean isFullRange(AVFrame picture, AVPixFmtDescriptor format) {
-        int range = picture.color_range();
+    private static boolean isFullRange(AVFrame frame, AVPixFmtDescriptor format) {
+        int range = frame.color_range();
         if (range == avutil.AVCOL_RANGE_UNSPECIFIED) {
             return format.nb_components() < 3 || format.name().getString().startsWith("yuvj");
         }

@@ -59,7 +59,7 @@ public final class VideoContainer implements AutoCloseable {
             "ser",
             "yuv4mpegpipe",
             "mpjpeg",
-            // animated pictures
+            // animated images
             "gif",
             "apng",
             "flic",
@@ -125,9 +125,7 @@ public final class VideoContainer implements AutoCloseable {
         try (VideoContainer opened = new VideoContainer(path, path.toString(), new Codecs(Set.of()))) {
             return opened.stream >= 0;
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.BAD_INPUT) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.BAD_INPUT);
             return false;
         }
     }

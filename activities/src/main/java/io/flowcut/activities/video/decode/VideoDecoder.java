@@ -16,7 +16,7 @@ import org.bytedeco.javacpp.PointerScope;
 
 /**
  * Decodes the video of a file frame by frame by FFmpeg. FFmpeg is used directly, not by JavaCV's grabber,
- * which hides decoding errors and trusts that pictures keep their size. Damaged packets are counted and passed over. Not
+ * which hides decoding errors and trusts that images keep their size. Damaged packets are counted and passed over. Not
  * thread-safe; native memory is held until {@link #close()}.
  */
 @SuppressWarnings("try") // a PointerScope is opened for what it frees, not to be referred to
@@ -27,7 +27,7 @@ public final class VideoDecoder implements AutoCloseable {
     private final String file;
     private final VideoContainer container;
     private final AVPacket packet;
-    private final AVFrame picture;
+    private final AVFrame frame;
     private AVCodecContext codec;
     private Orientation orientation;
     private boolean flushing;
@@ -46,7 +46,7 @@ public final class VideoDecoder implements AutoCloseable {
         this.file = name;
         container = new VideoContainer(path, name, codecs);
         packet = avcodec.av_packet_alloc();
-        picture = avutil.av_frame_alloc();
+        frame = avutil.av_frame_alloc();
         codec = new AVCodecContext(null);
         boolean opened = false;
         try (PointerScope scope = new PointerScope()) {
@@ -94,7 +94,7 @@ public final class VideoDecoder implements AutoCloseable {
     public boolean next() {
         try (PointerScope scope = new PointerScope()) {
             while (true) {
-                int result = avcodec.avcodec_receive_frame(codec, picture);
+                int result = avcodec.avcodec_receive_frame(codec, frame);
                 if (result == 0) {
                     return true;
                 }
@@ -142,7 +142,7 @@ public final class VideoDecoder implements AutoCloseable {
      * stream is the number of its packet, which tells the frame, but does not rise.
      */
     public long timestamp() {
-        long timestamp = container.isRaw() ? picture.pts() : picture.best_effort_timestamp();
+        long timestamp = container.isRaw() ? frame.pts() : frame.best_effort_timestamp();
         return timestamp == avutil.AV_NOPTS_VALUE ? Long.MIN_VALUE : timestamp;
     }
 
@@ -153,12 +153,11 @@ public final class VideoDecoder implements AutoCloseable {
 
     /** Whether decoding can start at the decoded frame. */
     public boolean isKeyFrame() {
-        return (picture.flags() & AVFrame.AV_FRAME_FLAG_KEY) != 0;
+        return (frame.flags() & AVFrame.AV_FRAME_FLAG_KEY) != 0;
     }
 
-    /** Size of the decoded frame, upright. */
     public FrameSize size() {
-        return new FrameSize(picture.width(), picture.height()).turned(orientation);
+        return new FrameSize(frame.width(), frame.height()).turned(orientation);
     }
 
     public Orientation orientation() {
@@ -167,13 +166,13 @@ public final class VideoDecoder implements AutoCloseable {
 
     /** Width over height of a pixel, upright; 1 unless the video is anamorphic. */
     public double pixelAspect() {
-        double stored = container.pixelAspect(picture);
+        double stored = container.pixelAspect(frame);
         return orientation.swapsSides() ? 1 / stored : stored;
     }
 
     /** The decoded frame as FFmpeg has it, not turned; the next one takes its place. */
     public AVFrame frame() {
-        return picture;
+        return frame;
     }
 
     /** Numerator and denominator of the unit of time stamps in seconds. */
@@ -193,7 +192,7 @@ public final class VideoDecoder implements AutoCloseable {
 
     @Override
     public void close() {
-        avutil.av_frame_free(picture);
+        avutil.av_frame_free(frame);
         avcodec.av_packet_free(packet);
         if (!codec.isNull()) {
             avcodec.avcodec_free_context(codec);

@@ -129,7 +129,7 @@ final class Choices {
     private ArtifactRef store(Location file) {
         if (!storage.files().isFile(file)) {
             throw FlowCutException.badInput(
-                    file.toString(), "no such mask image; expected a file, or a rectangle X,Y,WIDTH,HEIGHT");
+                    file, "no such mask image; expected a file, or a rectangle X,Y,WIDTH,HEIGHT");
         }
         return StoredJson.write(
                 storage.artifacts(), Rle.encode(MaskImage.decode(file.toString(), FolderFrames.read(storage, file))));

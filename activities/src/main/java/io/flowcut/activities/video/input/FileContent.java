@@ -16,7 +16,7 @@ import org.bytedeco.ffmpeg.global.avformat;
 import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.javacpp.IntPointer;
 
-/** Tells pictures and videos by what their files begin with, whatever their names are. FFmpeg knows the formats. */
+/** Tells images and videos by what their files begin with, whatever their names are. FFmpeg knows the formats. */
 final class FileContent {
     /** Some packets of a camera's stream, or the headers of a raw one. */
     private static final int HEAD = 1 << 16;
@@ -51,7 +51,7 @@ final class FileContent {
         try (InputStream in = opened.get()) {
             return in.readNBytes(HEAD);
         } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be read: " + e.getMessage(), e);
+            throw FlowCutException.storage(file, "cannot be read: " + e.getMessage(), e);
         }
     }
 

@@ -34,7 +34,7 @@ final class FolderScan {
     private final BiConsumer<Location, String> found;
     private final Deque<String> above = new ArrayDeque<>();
     /**
-     * Videos whose names have unusual endings, and folders of unusual pictures: they come after all others, whose numbers in
+     * Videos whose names have unusual endings, and folders of unusual images: they come after all others, whose numbers in
      * annotations.json must not depend on them.
      */
     private final List<Runnable> later = new ArrayList<>();
@@ -56,8 +56,7 @@ final class FolderScan {
         visit(folder);
         later.forEach(Runnable::run);
         if (videos == 0) {
-            throw FlowCutException.badInput(
-                    folder.toString(), "no video in this folder; looked for " + InputKind.LOOKED_FOR);
+            throw FlowCutException.badInput(folder, "no video in this folder; looked for " + InputKind.LOOKED_FOR);
         }
     }
 
@@ -156,7 +155,7 @@ final class FolderScan {
         String frame = listing.pictures().get(0);
         if (!listing.videos().isEmpty()) {
             throw FlowCutException.badInput(
-                    folder.toString(),
+                    folder,
                     "holds frames (" + frame + ") and video files ("
                             + listing.videos().get(0) + "); a folder must hold one or the other");
         }
@@ -167,7 +166,7 @@ final class FolderScan {
             FolderListing inner = FolderListing.of(files, folder.resolve(name));
             if (!inner.pictures().isEmpty() || !inner.videos().isEmpty()) {
                 throw FlowCutException.badInput(
-                        folder.toString(),
+                        folder,
                         "holds frames (" + frame + ") and a folder with more (" + name
                                 + "); a folder must hold one video's frames or several videos");
             }

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 
 /**
  * Finds the videos that inputs name. An input is a folder of jpg/jpeg/png frames, a video file, a folder of such folders
@@ -61,20 +60,16 @@ public final class InputResolver {
                 progress.accept(found.size());
             });
         }
-        List<VideoSource> videos = VideoIds.assign(found, known);
-        videos.forEach(video -> known.put(video.videoId(), video.uri()));
-        for (int i = 0; i < videos.size(); i++) {
-            String id = videos.get(i).videoId();
-            found.get(i).prompts().ifPresent(path -> prompts.put(id, path));
+        List<VideoSource> videos = new ArrayList<>();
+        for (VideoSource named : VideoIds.assign(found, known)) {
+            Found video = found.get(videos.size());
+            String id = named.videoId();
+            known.put(id, video.uri());
+            video.prompts().ifPresent(path -> prompts.put(id, path));
+            videos.add(new VideoSource(
+                    id, video.uri(), video.frameList(), video.choice().or(choices::usual), Optional.empty()));
         }
-        return IntStream.range(0, videos.size())
-                .mapToObj(i -> new VideoSource(
-                        videos.get(i).videoId(),
-                        videos.get(i).uri(),
-                        videos.get(i).frameList(),
-                        found.get(i).choice().or(choices::usual),
-                        Optional.empty()))
-                .toList();
+        return videos;
     }
 
     /** The labels that manifests name for the videos found so far, by their ids. */

@@ -1,7 +1,5 @@
 package io.flowcut.activities.video.input;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -9,7 +7,6 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,18 +35,10 @@ public final class KnownVideos {
         Location file = output.resolve(OutputNames.VIDEO_IDS);
         return files.open(file).map(opened -> {
             KnownVideos known = new KnownVideos();
-            try (InputStream in = opened;
-                    MappingIterator<Line> lines = Json.COMPACT
-                            .readerFor(Line.class)
-                            .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                            .readValues(in)) {
-                while (lines.hasNextValue()) {
-                    Line line = lines.nextValue();
-                    known.put(line.videoId(), line.uri());
-                }
+            try {
+                Json.readLines(opened, Line.class, line -> known.put(line.videoId(), line.uri()));
             } catch (IOException e) {
-                throw FlowCutException.badInput(
-                        file.toString(), "damaged; delete it, and the ids are taken from run.json");
+                throw FlowCutException.badInput(file, "damaged; delete it, and the ids are taken from run.json");
             }
             return known;
         });
@@ -81,7 +70,6 @@ public final class KnownVideos {
         return Optional.ofNullable(ids.get(uri));
     }
 
-    /** All ids that were given. */
     public Set<String> ids() {
         return Set.copyOf(ids.values());
     }

@@ -45,6 +45,7 @@ final class ManifestReader {
     private static final Pattern CELLS = Pattern.compile("\ufeff?(\"|[^\\s#{\ufeff][^\\t\\r\\n]*\\t+\\S)");
 
     private static final int START_BYTES = 4096;
+    private static final String NO_OBJECT = "not a JSON object with video_id and uri on one line";
 
     private final Storage storage;
     private final Choices choices;
@@ -69,7 +70,7 @@ final class ManifestReader {
     void read(Location manifest, Consumer<Found> sink) {
         try (InputStream in = new BufferedInputStream(storage.files()
                 .open(manifest)
-                .orElseThrow(() -> FlowCutException.badInput(manifest.toString(), "no such file")))) {
+                .orElseThrow(() -> FlowCutException.badInput(manifest, "no such file")))) {
             in.mark(START_BYTES);
             byte[] start = in.readNBytes(START_BYTES);
             in.reset();
@@ -79,7 +80,7 @@ final class ManifestReader {
                     // This decoder reports what is not Unicode; that of a reader by charset would replace it.
                     : readLines(manifest, new BufferedReader(new InputStreamReader(in, charset.newDecoder())), sink);
             if (!any) {
-                throw FlowCutException.badInput(manifest.toString(), "the manifest has no lines with videos");
+                throw FlowCutException.badInput(manifest, "the manifest has no lines with videos");
             }
         } catch (CharacterCodingException e) {
             throw new FlowCutException(ErrorType.BAD_INPUT, manifest + ": the manifest is not UTF-8 text", e);
@@ -171,7 +172,7 @@ final class ManifestReader {
                 id,
                 uri,
                 1,
-                true,
+                /* chosen= */ true,
                 frames(where, node, Location.of(uri)),
                 choice,
                 node.hasNonNull("prompts")
@@ -197,17 +198,15 @@ final class ManifestReader {
     }
 
     private JsonNode tree(String where, String line) {
-        JsonNode node;
         try {
-            node = json.readTree(line);
+            JsonNode node = json.readTree(line);
+            if (node.isObject()) {
+                return node;
+            }
+            throw FlowCutException.badInput(where, NO_OBJECT);
         } catch (JsonProcessingException e) {
-            throw new FlowCutException(
-                    ErrorType.BAD_INPUT, where + ": not a JSON object with video_id and uri on one line", e);
+            throw new FlowCutException(ErrorType.BAD_INPUT, where + ": " + NO_OBJECT, e);
         }
-        if (!node.isObject()) {
-            throw FlowCutException.badInput(where, "not a JSON object with video_id and uri on one line");
-        }
-        return node;
     }
 
     private static String text(String where, JsonNode node, String member) {

@@ -8,17 +8,10 @@ import java.util.Optional;
 /**
  * Finds the videos that an output folder was made from, when both were moved or copied together, such as to another machine.
  * The place that was recorded counts as long as something lies there.
+ *
+ * @param folder the output folder, where it lies now
  */
-public final class MovedVideos {
-    private final FileSystem files;
-    private final Location folder;
-
-    /** @param folder the output folder, where it lies now */
-    public MovedVideos(FileSystem files, Location folder) {
-        this.files = files;
-        this.folder = folder;
-    }
-
+public record MovedVideos(FileSystem files, Location folder) {
     /**
      * Where a video lies now. That it is the same one is for the caller to check, by its digest.
      *

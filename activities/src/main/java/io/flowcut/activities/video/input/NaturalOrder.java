@@ -1,17 +1,15 @@
 package io.flowcut.activities.video.input;
 
 import io.flowcut.activities.base.storage.SpelledPath;
-import java.io.Serializable;
 import java.util.Comparator;
+import org.apache.commons.lang3.StringUtils;
 
 /**
  * Orders names as people number them: runs of digits compare by value, so that frame2 comes before frame10. Names of
  * zero-padded frames come in plain order. Names that differ only in padding fall back to plain order. How a disk spells a
  * name in Unicode does not count.
  */
-public final class NaturalOrder implements Comparator<String>, Serializable {
-    private static final long serialVersionUID = 1L;
-
+public final class NaturalOrder implements Comparator<String> {
     @Override
     public int compare(String one, String other) {
         String a = SpelledPath.composed(one);
@@ -23,7 +21,7 @@ public final class NaturalOrder implements Comparator<String>, Serializable {
             if (isDigit(a.charAt(i)) && isDigit(b.charAt(j))) {
                 int endA = endOfDigits(a, i);
                 int endB = endOfDigits(b, j);
-                order = compareNumbers(a, i, endA, b, j, endB);
+                order = compareNumbers(a.substring(i, endA), b.substring(j, endB));
                 i = endA;
                 j = endB;
             } else {
@@ -38,22 +36,10 @@ public final class NaturalOrder implements Comparator<String>, Serializable {
         return plain != 0 ? plain : one.compareTo(other);
     }
 
-    private static int compareNumbers(String a, int startA, int endA, String b, int startB, int endB) {
-        int i = skipZeros(a, startA, endA);
-        int j = skipZeros(b, startB, endB);
-        int byLength = Integer.compare(endA - i, endB - j);
-        if (byLength != 0) {
-            return byLength;
-        }
-        return a.substring(i, endA).compareTo(b.substring(j, endB));
-    }
-
-    private static int skipZeros(String text, int start, int end) {
-        int i = start;
-        while (i < end && text.charAt(i) == '0') {
-            i++;
-        }
-        return i;
+    private static int compareNumbers(String one, String other) {
+        String a = StringUtils.stripStart(one, "0");
+        String b = StringUtils.stripStart(other, "0");
+        return a.length() == b.length() ? a.compareTo(b) : Integer.compare(a.length(), b.length());
     }
 
     private static int endOfDigits(String text, int start) {

@@ -4,7 +4,6 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.VideoSource;
-import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,7 +61,7 @@ public final class VideoIds {
                     name,
                     video.uri(),
                     below ? names.size() - above.size() : 1,
-                    false,
+                    /* chosen= */ false,
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
@@ -174,7 +173,7 @@ public final class VideoIds {
     }
 
     private static String hash(String text) {
-        return Sha256.of(text.getBytes(StandardCharsets.UTF_8)).substring(0, HASH_DIGITS);
+        return Sha256.of(text).substring(0, HASH_DIGITS);
     }
 
     /** Accents are dropped, and other characters become underscores. */

@@ -19,6 +19,7 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -90,20 +91,13 @@ final class FolderProbe {
             warnings.add(
                     "the frames were taken with the camera turned in different ways; they are labelled as they are stored");
         }
-        FrameSize size = size(upright ? shown : stored);
+        FrameSize size = Objects.requireNonNull((upright ? shown : stored).first);
         ImageReading reading = levels.reading(upright);
         VideoIndex.Folder index = VideoIndex.Folder.of(frames, reading);
         if (!damaged.isEmpty()) {
             warnings.add(ofDamaged());
         }
         return new VideoProber.Result(index.digest(), size, index, warnings, Optional.empty(), survey);
-    }
-
-    private static FrameSize size(SameSize sizes) {
-        if (sizes.first == null) {
-            throw new IllegalStateException("no frame was seen");
-        }
-        return sizes.first;
     }
 
     private void add(Location place) {
@@ -123,9 +117,7 @@ final class FolderProbe {
                 survey.ifPresent(one -> one.add(SmallImage.of(image), Orientation.AS_STORED));
             }
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.BAD_INPUT) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.BAD_INPUT);
             damaged.add(e);
             damagedNames.add(place.name());
             return;

@@ -36,8 +36,8 @@ final class IdleFinder {
     private int frames;
 
     /** Takes the next frame. */
-    void add(SmallImage picture) {
-        int[] blocks = blocks(picture);
+    void add(SmallImage image) {
+        int[] blocks = blocks(image);
         if (frames == 0 || differs(blocks)) {
             endPause(MARGIN);
             reference = blocks;
@@ -59,12 +59,12 @@ final class IdleFinder {
     }
 
     /** The sum of the levels of each block. */
-    private static int[] blocks(SmallImage picture) {
-        int width = picture.width();
+    private static int[] blocks(SmallImage image) {
+        int width = image.width();
         int columns = width / BLOCK;
-        int[] sums = new int[columns * (picture.height() / BLOCK)];
-        byte[] levels = picture.levels();
-        for (int y = 0; y < picture.height() / BLOCK * BLOCK; y++) {
+        int[] sums = new int[columns * (image.height() / BLOCK)];
+        byte[] levels = image.levels();
+        for (int y = 0; y < image.height() / BLOCK * BLOCK; y++) {
             int row = y / BLOCK * columns;
             for (int column = 0, i = y * width; column < columns; column++) {
                 int sum = 0;

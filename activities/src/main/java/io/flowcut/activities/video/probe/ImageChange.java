@@ -3,9 +3,9 @@ package io.flowcut.activities.video.probe;
 import java.util.Arrays;
 
 /**
- * What changed between two pictures.
+ * What changed between two images.
  *
- * <p>Where something moves by {@code u}, a picture changes by {@code -g u}, with {@code g} its gradient (Lucas and Kanade, 1981).
+ * <p>Where something moves by {@code u}, an image changes by {@code -g u}, with {@code g} its gradient (Lucas and Kanade, 1981).
  * Errors of compression follow no gradient. So in each window of 16 x 16 pixels the movement is found that explains most of the
  * change, and of the rest, which may be something that appears or lights up, a sixteenth counts.
  *
@@ -24,7 +24,7 @@ record ImageChange(double moved, double mean) {
     }
 
     /**
-     * Sums over the cells of two pictures, gathered column by column. This looks at every pixel of a video; so its loops over a row of
+     * Sums over the cells of two images, gathered column by column. This looks at every pixel of a video; so its loops over a row of
      * pixels are as plain as the JIT needs them to vectorise.
      */
     private static final class Sums {
@@ -33,21 +33,21 @@ record ImageChange(double moved, double mean) {
         private final int width;
         private final int columns;
         private final int rows;
-        /** Levels of each picture in a row of pixels, and by how much they differ. */
+        /** Levels of each image in a row of pixels, and by how much they differ. */
         private final int[] first;
 
         private final int[] second;
         private final int[] differences;
-        /** Levels of both pictures together in the row of pixels above, in this one and below. */
+        /** Levels of both images together in the row of pixels above, in this one and below. */
         private int[] above;
 
         private int[] here;
         private int[] below;
-        /** What is to the left and to the right of each pixel of this row; 0 at the border of the picture. */
+        /** What is to the left and to the right of each pixel of this row; 0 at the border of the image. */
         private final int[] left;
 
         private final int[] right;
-        /** Gradients, four times that of the mean of both pictures. */
+        /** Gradients, four times that of the mean of both images. */
         private final int[] across;
 
         private final int[] down;
@@ -82,7 +82,7 @@ record ImageChange(double moved, double mean) {
             read(0, above);
             read(1, here);
             for (int row = 0; row < rows; row++) {
-                // Pixels at the border of the picture have no gradient.
+                // Pixels at the border of the image have no gradient.
                 for (int y = Math.max(1, row * CELL); y < Math.min(before.height() - 1, (row + 1) * CELL); y++) {
                     subtract(second, first, differences);
                     differences[0] = 0;
@@ -113,9 +113,9 @@ record ImageChange(double moved, double mean) {
             }
         }
 
-        private static void levels(byte[] picture, int from, int[] into) {
+        private static void levels(byte[] image, int from, int[] into) {
             for (int x = 0; x < into.length; x++) {
-                into[x] = picture[from + x] & 0xff;
+                into[x] = image[from + x] & 0xff;
             }
         }
 

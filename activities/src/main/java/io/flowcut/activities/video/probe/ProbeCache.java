@@ -18,19 +18,11 @@ import java.util.Optional;
  * is not read again. A file on a disk that changed in the last seconds is not remembered: it may change once more within the
  * resolution of its time stamp (the "racy" files of git's index).
  */
-final class ProbeCache {
+record ProbeCache(ArtifactStore store, Clock clock) {
     private static final String VERSION = "probe-6";
     private static final String INDEX = "index";
     private static final String DISTINCT = "distinct";
     private static final Duration SETTLED = Duration.ofSeconds(3);
-
-    private final ArtifactStore store;
-    private final Clock clock;
-
-    ProbeCache(ArtifactStore store, Clock clock) {
-        this.store = store;
-        this.clock = clock;
-    }
 
     /**
      * The state of some files.

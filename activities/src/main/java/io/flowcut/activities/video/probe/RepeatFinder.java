@@ -18,7 +18,7 @@ final class RepeatFinder {
     private static final double STILL = 1;
     /** The most, in levels, that strong compression changes. */
     private static final double MOST_NOISE = 8;
-    /** Frames in which compression has corrected the errors of a still picture. */
+    /** Frames in which compression has corrected the errors of a still image. */
     private static final int SETTLED = 3;
     /** Mean difference, in levels, of frames in which compression left nothing of a camera's own noise. */
     private static final double GRAIN = 0.25;
@@ -39,39 +39,39 @@ final class RepeatFinder {
     private double noise;
 
     /** Takes the next frame. */
-    void add(SmallImage picture) {
+    void add(SmallImage image) {
         if (last == null || previous == null) {
-            begin(picture, step);
+            begin(image, step);
             return;
         }
-        ImageChange change = ImageChange.between(last, picture);
+        ImageChange change = ImageChange.between(last, image);
         if (repeats > 0 && change.moved() > CONTRAST * Math.max(STILL, moved / repeats)) {
             endRepeats(change);
-            begin(picture, change);
+            begin(image, change);
         } else if (change.moved() <= Math.max(STILL, step.moved() / CONTRAST)) {
             frames++;
             repeats++;
             moved += change.moved();
-            noise += ImageChange.between(previous, picture).mean();
-            previous = picture;
+            noise += ImageChange.between(previous, image).mean();
+            previous = image;
         } else {
             // The frames before changed little by little.
             distinct.set(frames - repeats, frames);
-            begin(picture, change);
+            begin(image, change);
         }
     }
 
-    private void begin(SmallImage picture, ImageChange change) {
+    private void begin(SmallImage image, ImageChange change) {
         distinct.set(frames++);
-        last = picture;
-        previous = picture;
+        last = image;
+        previous = image;
         step = change;
         repeats = 0;
         moved = 0;
         noise = 0;
     }
 
-    /** Where a camera's own noise goes on in a still picture, as it does beside what moves, frames are no repeats. */
+    /** Where a camera's own noise goes on in a still image, as it does beside what moves, frames are no repeats. */
     private void endRepeats(ImageChange beside) {
         if (repeats >= SETTLED && noise > repeats * Math.max(GRAIN, beside.mean() / CONTRAST)) {
             distinct.set(frames - repeats, frames);

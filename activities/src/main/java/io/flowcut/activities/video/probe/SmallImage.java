@@ -8,7 +8,7 @@ import io.flowcut.activities.video.survey.Grey;
 import java.util.Arrays;
 
 /**
- * A picture at a reduced size: how light it is, and below it at half the size its two differences of colour, blue and red, side
+ * An image at a reduced size: how light it is, and below it at half the size its two differences of colour, blue and red, side
  * by side. Things of another colour may be as light as what is behind them.
  *
  * @param width of both parts, an even number
@@ -16,12 +16,12 @@ import java.util.Arrays;
  * @param levels from 0 to 255 as bytes, rows from the top
  */
 record SmallImage(int width, int height, byte[] levels) {
-    /** Longest side; larger pictures are reduced by a whole factor. */
+    /** Longest side; larger images are reduced by a whole factor. */
     private static final int LONGEST = 960;
 
     private static final int SHORTEST = 16;
 
-    /** The size of the light part for a picture of this size. */
+    /** The size of the light part for an image of this size. */
     static FrameSize size(int width, int height) {
         int wanted = (Math.max(width, height) + LONGEST - 1) / LONGEST;
         int factor = Math.max(1, Math.min(wanted, Math.min(width, height) / SHORTEST));
@@ -38,11 +38,11 @@ record SmallImage(int width, int height, byte[] levels) {
                 orientation.apply(Arrays.copyOf(levels, width * stored.height()), stored, 1));
     }
 
-    static SmallImage of(RgbImage picture) {
-        FrameSize size = size(picture.width(), picture.height());
+    static SmallImage of(RgbImage image) {
+        FrameSize size = size(image.width(), image.height());
         int width = size.width();
         int height = size.height();
-        byte[] pixels = PlaneFilter.pixels(picture, width, height);
+        byte[] pixels = PlaneFilter.pixels(image, width, height);
         byte[] levels = new byte[width * height * 3 / 2];
         int[] blue = new int[width / 2];
         int[] red = new int[width / 2];

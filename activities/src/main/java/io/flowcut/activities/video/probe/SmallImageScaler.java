@@ -13,7 +13,7 @@ import org.bytedeco.javacpp.Pointer;
 import org.bytedeco.javacpp.PointerPointer;
 import org.bytedeco.javacpp.PointerScope;
 
-/** Makes {@linkplain SmallImage small pictures} of decoded frames, which are stored much like them. */
+/** Makes {@linkplain SmallImage small images} of decoded frames, which are stored much like them. */
 @SuppressWarnings("try") // a PointerScope is opened for what it frees, not to be referred to
 final class SmallImageScaler implements AutoCloseable {
     /** Vector code writes whole registers at the end of a row. */
@@ -25,7 +25,7 @@ final class SmallImageScaler implements AutoCloseable {
      * @param stored the size of the video's first frame, not turned
      * @throws IllegalStateException when FFmpeg cannot convert this pixel format
      */
-    SmallImage process(AVFrame picture, FrameSize stored) {
+    SmallImage process(AVFrame frame, FrameSize stored) {
         FrameSize size = SmallImage.size(stored.width(), stored.height());
         int width = size.width();
         int height = size.height();
@@ -34,9 +34,9 @@ final class SmallImageScaler implements AutoCloseable {
         try (PointerScope scope = new PointerScope()) {
             context = swscale.sws_getCachedContext(
                     context,
-                    picture.width(),
-                    picture.height(),
-                    picture.format(),
+                    frame.width(),
+                    frame.height(),
+                    frame.format(),
                     width,
                     height,
                     avutil.AV_PIX_FMT_YUV420P,
@@ -53,10 +53,10 @@ final class SmallImageScaler implements AutoCloseable {
             BytePointer red = new BytePointer((long) stride * height / 2 + ALIGNMENT);
             swscale.sws_scale(
                     context,
-                    new PointerPointer<>(picture),
-                    picture.linesize(),
+                    new PointerPointer<>(frame),
+                    frame.linesize(),
                     0,
-                    picture.height(),
+                    frame.height(),
                     new PointerPointer<>(light, blue, red, null),
                     new IntPointer(stride, stride, stride, 0));
             for (int row = 0; row < height; row++) {

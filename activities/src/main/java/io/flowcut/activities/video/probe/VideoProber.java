@@ -148,9 +148,7 @@ public final class VideoProber {
             try {
                 return finish.apply(listed);
             } catch (FlowCutException e) {
-                if (e.type() != ErrorType.BAD_INPUT) {
-                    throw e;
-                }
+                e.rethrowUnless(ErrorType.BAD_INPUT);
                 LOG.info("{}; all frames are decoded to find those that are whole", e.getMessage());
             }
         }
@@ -183,9 +181,9 @@ public final class VideoProber {
         Location place = Location.of(source.uri());
         FileSystem.Entry entry = storage.files()
                 .stat(place)
-                .orElseThrow(() -> FlowCutException.badInput(place.toString(), "no such file or folder"));
+                .orElseThrow(() -> FlowCutException.badInput(place, "no such file or folder"));
         if (!entry.folder() && source.frameList().isPresent()) {
-            throw FlowCutException.badInput(place.toString(), "a list of frames needs a folder, and this is a file");
+            throw FlowCutException.badInput(place, "a list of frames needs a folder, and this is a file");
         }
         return entry;
     }
@@ -198,8 +196,7 @@ public final class VideoProber {
                 .orElseGet(() -> FolderListing.of(storage.files(), folder, found.values())
                         .frames(storage.files(), folder));
         if (names.isEmpty()) {
-            throw FlowCutException.badInput(
-                    folder.toString(), "no frames in this folder; looked for jpg, png, tif, bmp and webp");
+            throw FlowCutException.badInput(folder, "no frames in this folder; looked for jpg, png, tif, bmp and webp");
         }
         List<FileSystem.Entry> frames = new ArrayList<>(names.size());
         Map<String, String> byStem = new HashMap<>();
@@ -208,12 +205,11 @@ public final class VideoProber {
             // Masks are named by the frame without its ending, so that two such names would write the same file.
             String other = byStem.putIfAbsent(Location.stem(name), name);
             if (other != null) {
-                throw FlowCutException.badInput(
-                        file.toString(), "has the same name as " + other + " but for the ending");
+                throw FlowCutException.badInput(file, "has the same name as " + other + " but for the ending");
             }
             FileSystem.Entry frame = found.get(name);
             if (frame == null) {
-                throw FlowCutException.badInput(file.toString(), "the frame is missing");
+                throw FlowCutException.badInput(file, "the frame is missing");
             }
             frames.add(frame);
         }

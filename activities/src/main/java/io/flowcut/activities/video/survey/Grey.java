@@ -1,5 +1,6 @@
 package io.flowcut.activities.video.survey;
 
+import io.flowcut.activities.image.FrameSize;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
@@ -19,10 +20,8 @@ public record Grey(int width, int height, byte[] levels) {
 
     /** The frame, reduced where its longer side has more pixels than these. */
     Grey within(int longest) {
-        double scale = (double) longest / Math.max(width, height);
-        return scale >= 1
-                ? this
-                : resized((int) Math.max(1, Math.round(width * scale)), (int) Math.max(1, Math.round(height * scale)));
+        FrameSize size = new FrameSize(width, height).within(longest);
+        return Math.max(width, height) <= longest ? this : resized(size.width(), size.height());
     }
 
     Grey resized(int newWidth, int newHeight) {

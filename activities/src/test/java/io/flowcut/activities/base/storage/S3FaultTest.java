@@ -43,12 +43,8 @@ class S3FaultTest {
     private Storage storage(String endpoint, String cache, int retries) {
         return new Storage(
                 S3Server.options("s3://" + S3Server.BUCKET + "/store", endpoint, retries, folder.resolve(cache)),
-                new StorageListener() {
-                    @Override
-                    public void retried(int calls) {
-                        retried.addAndGet(calls);
-                    }
-                });
+                (quantity, amount) ->
+                        retried.addAndGet(quantity == StorageListener.Quantity.RETRIES ? (int) amount : 0));
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.flowcut.activities.formats.export;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.VideoIndex;
@@ -23,7 +23,7 @@ class Mp4WriterTest {
             writer.add(Pictures.moving(96, 64, 0, 3, 1).buffered());
         }
         MemoryStore store = new MemoryStore();
-        VideoInfo info = new VideoProber(Storage.local(store))
+        VideoInfo info = new VideoProber(new LocalStorage(store))
                 .probe(new VideoSource("wide", file.toUri().toString(), Optional.empty()));
 
         assertThat(VideoIndex.pixelAspect(info, store)).isCloseTo(4 / 3.0, within(1e-3));

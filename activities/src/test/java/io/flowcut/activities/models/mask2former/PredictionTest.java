@@ -20,6 +20,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.propose.model.PredictStep;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Predictors;
 import io.flowcut.activities.testing.Runtimes;
@@ -54,7 +55,7 @@ class PredictionTest {
     Path folder;
 
     private final ArtifactStore store = new MemoryStore();
-    private final Storage storage = Storage.local(store);
+    private final Storage storage = new LocalStorage(store);
     private final ColourModel model = new ColourModel(64, 96);
     private RedBoxes boxes;
     private VideoInfo video;

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.activities.models.trained.ClipSource;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.Configs;
@@ -25,7 +26,7 @@ class EchoedSamplesTest {
     @TempDir
     Path folder;
 
-    private final Storage storage = Storage.local(new MemoryStore());
+    private final Storage storage = new LocalStorage(new MemoryStore());
 
     @Test
     void everyPassThroughABlockHasEachOfItsSamplesOnce() {

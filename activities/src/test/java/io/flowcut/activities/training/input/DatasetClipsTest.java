@@ -11,6 +11,7 @@ import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
@@ -44,7 +45,7 @@ class DatasetClipsTest {
     @TempDir
     Path folder;
 
-    private final Storage storage = Storage.local(new MemoryStore());
+    private final Storage storage = new LocalStorage(new MemoryStore());
     private RedBoxes boxes;
 
     @BeforeEach

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SingleFramesTest {
     @Test
     void aFrameHasTheObjectsOfAllItsSegments(@TempDir Path folder) throws IOException {
-        Storage storage = Storage.local(new MemoryStore());
+        Storage storage = new LocalStorage(new MemoryStore());
         RedBoxes boxes = RedBoxes.local(folder, storage, 3, 2).write(1);
         Path file = folder.resolve("dataset/train.json");
         ObjectNode train = (ObjectNode) Json.COMPACT.readTree(file.toFile());
@@ -33,7 +34,7 @@ class SingleFramesTest {
 
     @Test
     void objectsOfOneSegmentStayApartHoweverMuchTheyOverlap(@TempDir Path folder) throws IOException {
-        Storage storage = Storage.local(new MemoryStore());
+        Storage storage = new LocalStorage(new MemoryStore());
         RedBoxes boxes = RedBoxes.local(folder, storage, 3, 2).write(1);
         Path file = folder.resolve("dataset/train.json");
         ObjectNode train = (ObjectNode) Json.COMPACT.readTree(file.toFile());

@@ -18,6 +18,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Predictors;
 import io.flowcut.activities.testing.Runtimes;
@@ -55,7 +56,7 @@ class RoundsTest {
     @TempDir
     Path folder;
 
-    private final Storage storage = Storage.local(new MemoryStore());
+    private final Storage storage = new LocalStorage(new MemoryStore());
     private final ColourModel model = new ColourModel(64, 96);
     private final List<Trainable> architectures = List.of(new Mask2Former((path, placement) -> model));
     private final ModelRuntime runtime = new ModelRuntime(new ModelCache(Path.of("none")), "cpu", 1);

@@ -26,6 +26,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Predictors;
 import io.flowcut.activities.testing.Runtimes;
@@ -62,7 +63,7 @@ class SoloTrainingTest {
     @TempDir
     Path folder;
 
-    private final Storage storage = Storage.local(new MemoryStore());
+    private final Storage storage = new LocalStorage(new MemoryStore());
     private RedBoxes boxes;
     private DataType type = DataType.FLOAT32;
 

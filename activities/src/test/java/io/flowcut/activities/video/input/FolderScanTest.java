@@ -2,8 +2,8 @@ package io.flowcut.activities.video.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.TestVideo;
@@ -83,7 +83,7 @@ class FolderScanTest {
     }
 
     private List<String> ids() {
-        return new InputResolver(Storage.local(new MemoryStore()), FootageConfig.DEFAULT)
+        return new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT)
                 .resolve(List.of(folder.toString())).stream()
                         .map(VideoSource::videoId)
                         .toList();

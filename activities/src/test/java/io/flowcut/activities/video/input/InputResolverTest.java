@@ -3,7 +3,7 @@ package io.flowcut.activities.video.input;
 import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoSource;
@@ -25,7 +25,7 @@ class InputResolverTest {
     Path root;
 
     private final MemoryStore store = new MemoryStore();
-    private final InputResolver resolver = new InputResolver(Storage.local(store), FootageConfig.DEFAULT);
+    private final InputResolver resolver = new InputResolver(new LocalStorage(store), FootageConfig.DEFAULT);
 
     @Test
     void aFolderOfFramesIsOneVideo() throws IOException {

@@ -2,7 +2,7 @@ package io.flowcut.activities.video.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -67,7 +67,7 @@ class ManifestFuzzTest {
     void anyPiecesAreReadOrRefused(@ForAll("manifests") byte[] content) throws IOException {
         Path manifest = Files.write(folder.resolve("fuzz.jsonl"), content);
         try {
-            assertThat(new InputResolver(Storage.local(new MemoryStore()), FootageConfig.DEFAULT)
+            assertThat(new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT)
                             .resolve(List.of(manifest.toString())))
                     .isNotEmpty();
         } catch (FlowCutException e) {

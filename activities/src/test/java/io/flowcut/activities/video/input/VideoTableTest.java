@@ -4,7 +4,7 @@ import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoSource;
@@ -33,7 +33,7 @@ class VideoTableTest {
 
     private List<VideoSource> resolve(String name, String text, Charset charset) throws IOException {
         Path list = Files.writeString(root.resolve(name), text, charset);
-        return new InputResolver(Storage.local(new MemoryStore()), FootageConfig.DEFAULT)
+        return new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT)
                 .resolve(List.of(list.toString()));
     }
 

@@ -12,6 +12,7 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.FrameSource;
@@ -48,7 +49,7 @@ class FootageTest {
     Path folder;
 
     private final MemoryStore store = new MemoryStore();
-    private final Storage storage = Storage.local(store);
+    private final Storage storage = new LocalStorage(store);
 
     /** Texture without a period, which a camera pans over. */
     private static RgbImage scene(int width, int height, double pan) {

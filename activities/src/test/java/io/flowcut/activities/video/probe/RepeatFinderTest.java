@@ -2,8 +2,8 @@ package io.flowcut.activities.video.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.FrameSource;
@@ -34,7 +34,7 @@ class RepeatFinderTest {
 
     private final Random random = new Random(1);
     private final MemoryStore store = new MemoryStore();
-    private final VideoProber prober = new VideoProber(Storage.local(store));
+    private final VideoProber prober = new VideoProber(new LocalStorage(store));
 
     /** Few bits make large errors, and each kind of video makes others. */
     static Stream<TestVideo> compressions() {
@@ -118,8 +118,8 @@ class RepeatFinderTest {
         }
         VideoInfo info = prober.probe(source(folder.resolve("frames")));
         assertThat(places(info)).containsExactly(0, 2, 4, 6);
-        try (FrameSource distinct = VideoIndex.open(info.view(), Storage.local(store));
-                FrameSource all = VideoIndex.open(info, Storage.local(store))) {
+        try (FrameSource distinct = VideoIndex.open(info.view(), new LocalStorage(store));
+                FrameSource all = VideoIndex.open(info, new LocalStorage(store))) {
             assertThat(distinct.name(3)).isEqualTo("6");
             assertThat(distinct.read(3).pixels()).isEqualTo(all.read(6).pixels());
         }

@@ -1,15 +1,14 @@
-package io.flowcut.worker.review;
+package io.flowcut.worker.service;
 
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** The time since a person last needed the CPU. Background work waits for a pause. Thread-safe. */
-final class IdleTimer {
+/** The time since some kind of work last ran, for whoever waits for a pause in it. Thread-safe. */
+public final class IdleTimer {
     private int busy;
     private long last = System.nanoTime();
 
-    /** Does what a person waits for. */
-    <T> T during(Supplier<T> work) {
+    public <T> T during(Supplier<T> work) {
         change(1);
         try {
             return work.get();
@@ -23,7 +22,7 @@ final class IdleTimer {
         last = System.nanoTime();
     }
 
-    synchronized boolean isIdleFor(Duration time) {
+    public synchronized boolean isIdleFor(Duration time) {
         return busy == 0 && System.nanoTime() - last >= time.toNanos();
     }
 }
