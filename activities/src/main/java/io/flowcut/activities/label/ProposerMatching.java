@@ -10,6 +10,7 @@ import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.CrossCheck;
 import io.flowcut.activities.track.TrackCombination;
 import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.track.VideoTracks;
@@ -96,11 +97,14 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
         all.set(0, proposers.get(0).withGivenMasks(all.get(0), video, host.store(), spill, progress));
         List<Track> tracks = all.get(all.size() - 1);
         for (int i = all.size() - 2; i >= 0; i--) {
-            TrackCombination.Masks preferred = proposers.get(i).tracking().prompts()
+            Proposer stronger = proposers.get(i);
+            List<Track> weak = admitted(tracks, stronger);
+            TrackCombination.Masks preferred = stronger.tracking().prompts()
                     ? TrackCombination.Masks.FIXED
                     : plan.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
-            tracks = new TrackCombination(all.get(i), admitted(tracks, proposers.get(i)), preferred)
-                    .process(spill, alive);
+            tracks = stronger.needsEvidence()
+                    ? new CrossCheck(all.get(i), spill, alive).process(weak)
+                    : new TrackCombination(all.get(i), weak, preferred).process(spill, alive);
         }
         return tracks;
     }

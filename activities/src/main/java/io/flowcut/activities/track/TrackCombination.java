@@ -32,8 +32,8 @@ import java.util.stream.Stream;
  * No pixel is in two tracks, unless it was among the strong ones.
  */
 public final class TrackCombination {
-    /** To be raised whenever the same tracks give others. */
-    public static final int VERSION = 1;
+    /** To be raised whenever the same tracks give others, here or in {@link CrossCheck}. */
+    public static final int VERSION = 2;
 
     /** Score from which most tracks are right; see the benchmarks. */
     private static final double SURE = 0.5;

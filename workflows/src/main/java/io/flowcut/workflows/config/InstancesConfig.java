@@ -2,6 +2,8 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 import java.util.Locale;
@@ -18,11 +20,24 @@ public record InstancesConfig(
                 orConstantOf = Part.class)
         String without,
 
-        @Setting("whether to skip the instance network, which otherwise adds objects where they are small or many")
-        @Added
-        boolean coarseOnly)
+        @Setting("whether to skip the instance network, which otherwise adds and separates objects in crowds") @Added
+        boolean coarseOnly,
+
+        @Setting("whether the instance network runs on every shot, also where its sample frames show no crowd") @Added
+        boolean alwaysTiled)
         implements Strict {
     public static final InstancesConfig DEFAULT = new InstancesConfig(false, "none");
+
+    public InstancesConfig {
+        if (coarseOnly && alwaysTiled) {
+            throw new FlowCutException(
+                    ErrorType.CONFIG, "instances.alwaysTiled: cannot be combined with instances.coarseOnly");
+        }
+    }
+
+    public InstancesConfig(boolean movingOnly, String without, boolean coarseOnly) {
+        this(movingOnly, without, coarseOnly, false);
+    }
 
     public InstancesConfig(boolean movingOnly, String without) {
         this(movingOnly, without, false);
@@ -43,6 +58,11 @@ public record InstancesConfig(
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    /** The settings in the keys of motion's objects, so that forcing the instance network reuses them. */
+    public InstancesConfig ofMotion() {
+        return new InstancesConfig(movingOnly, without, coarseOnly);
     }
 
     public boolean uses(Part part) {

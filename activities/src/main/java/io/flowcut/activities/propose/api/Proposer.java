@@ -81,6 +81,11 @@ public interface Proposer {
         return false;
     }
 
+    /** Whether its tracks replace those of weaker proposers only where they show these to be wrong. */
+    default boolean needsEvidence() {
+        return false;
+    }
+
     /** Whether it only adds to another one, and has added nothing to a video. Its objects are then not tracked. */
     default boolean isIdle(VideoKeys keys, ArtifactStore store) {
         return false;

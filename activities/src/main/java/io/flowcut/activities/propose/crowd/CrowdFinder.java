@@ -22,6 +22,8 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
+import io.flowcut.workflows.config.InstancesConfig;
+import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
@@ -34,15 +36,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntToDoubleFunction;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Finds the instances that motion misses or merges, in the shots whose objects are {@linkplain ObjectCount small or many}. The {@link InstanceNetwork}
- * runs on their key frames in a {@link TileLayout}, and {@link Resemblance} keeps what looks like the things that move.
+ * Finds the instances that motion misses or merges. The {@link InstanceNetwork} runs on key frames in a {@link TileLayout}, and {@link Resemblance}
+ * keeps what looks like the things that move. That is slow and adds little to a few objects, so a sample of each part first has to show a crowd.
  */
 final class CrowdFinder {
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
+
+    /** A frame with so many instances is no sign of a crowd: they may be a pair, or the halves of one object. */
+    private static final int FEW = 2;
+
+    /** The instances beyond these that the frames of a sample must have together. A single one is often a mistake. */
+    private static final int SURPLUS = 2;
 
     /** Frames between the empty key frames of the other parts, which end the tracks of their neighbours. */
     private static final int IDLE_STEP = 8;
@@ -57,7 +64,7 @@ final class CrowdFinder {
     private final Segmenter.Proposals motion;
     private final VideoKeys keys;
     private final VideoInfo video;
-    private final boolean movingOnly;
+    private final InstancesConfig config;
 
     /** @param motion what {@link ObjectFinder} found */
     CrowdFinder(Host host, InstanceNetwork network, Segmenter.Proposals motion) {
@@ -66,13 +73,13 @@ final class CrowdFinder {
         this.motion = motion;
         keys = motion.keys();
         video = WorkingFrames.of(keys.video());
-        movingOnly = keys.config().instances().movingOnly();
+        config = keys.config().instances();
     }
 
     /** @param motion key of what {@link ObjectFinder} found in the same chunk */
-    static StepKey key(StepKey motion) {
+    static StepKey key(StepKey motion, InstancesConfig config) {
         return StepKey.of(ObjectFinder.STEP, VERSION)
-                .input("crowds")
+                .input(config.alwaysTiled() ? "all shots" : "crowds")
                 .input(motion.hex())
                 .input(ShippedModel.INSTANCES.use().sha256());
     }
@@ -84,39 +91,35 @@ final class CrowdFinder {
      * @param shots the first frame of each shot
      */
     StepStats process(Function<FrameRange, StepKey> objects, List<Integer> shots, StepProgress progress) {
-        Supplier<FrameSource> frames = () -> host.videos().apply(keys.video());
         IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             PartWriter writer = new PartWriter(host.store(), keys.chunks(), objects, shots, progress);
             StepProgress searched = progress.tally("frames searched for more objects");
-            FrameRange shot = null;
-            ObjectCount count = new ObjectCount();
             for (FrameRange part : writer.parts()) {
-                if (shot == null || part.first() >= shot.end()) {
-                    int found = Collections.binarySearch(shots, part.first());
-                    shot = PartWriter.shot(shots, found >= 0 ? found : -found - 2, video.frames());
-
-                    count = new ObjectCount();
-                    for (FrameRange each : PartWriter.parts(shot)) {
-                        count.add(read(each, searched));
-                    }
-                }
-                if (count.isSmallOrMany()) {
-                    List<List<FrameObject>> moving = read(part, searched);
-                    double duration = seconds.applyAsDouble(part.end() - 1) - seconds.applyAsDouble(part.first());
-                    writer.add(TileLayout.of(
-                                    moving,
-                                    video.width(),
-                                    video.height(),
-                                    duration > 0 ? (part.size() - 1) / duration : 0)
-                            .map(layout -> rated(detect(layout, part, frames.get(), searched), moving))
-                            .orElseGet(() -> idle(part)));
-                } else {
-                    writer.add(idle(part));
-                }
+                List<List<FrameObject>> moving = read(part, searched);
+                double duration = seconds.applyAsDouble(part.end() - 1) - seconds.applyAsDouble(part.first());
+                double rate = duration > 0 ? (part.size() - 1) / duration : 0;
+                Function<TileLayout, List<Optional<FrameObjects>>> find =
+                        layout -> rated(detect(layout, part, searched), moving);
+                writer.add(TileLayout.of(moving, video.width(), video.height(), rate)
+                        .filter(layout -> config.alwaysTiled() || isCrowd(find.apply(layout.sampleOf(part.size()))))
+                        .map(find)
+                        .orElseGet(() -> idle(part))
+                        .stream()
+                        .map(CODEC::encode)
+                        .toList());
             }
             return StepStats.timed(ObjectFinder.STEP, time.seconds());
         }
+    }
+
+    private static boolean isCrowd(List<Optional<FrameObjects>> sample) {
+        return sample.stream()
+                        .flatMap(Optional::stream)
+                        .map(frame -> frame.from(MatchingConfig.DEFAULT.minMaskScore()))
+                        .mapToInt(frame -> Math.max(0, frame.objects().size() - FEW))
+                        .sum()
+                >= SURPLUS;
     }
 
     private List<List<FrameObject>> read(FrameRange part, StepProgress progress) {
@@ -130,8 +133,8 @@ final class CrowdFinder {
         return masks;
     }
 
-    private List<Optional<FrameObjects>> detect(
-            TileLayout layout, FrameRange part, FrameSource source, StepProgress progress) {
+    private List<Optional<FrameObjects>> detect(TileLayout layout, FrameRange part, StepProgress progress) {
+        FrameSource source = host.videos().apply(keys.video());
         List<Optional<FrameObjects>> found = new ArrayList<>();
         // Each batch has one key frame, so that these are computed side by side.
         DetectStep.Frames frames =
@@ -178,7 +181,7 @@ final class CrowdFinder {
         public void close() {}
     }
 
-    private List<byte[]> rated(List<Optional<FrameObjects>> found, List<List<FrameObject>> moving) {
+    private List<Optional<FrameObjects>> rated(List<Optional<FrameObjects>> found, List<List<FrameObject>> moving) {
         Resemblance resemblance = new Resemblance();
         Set<FrameObject> confirmed = Collections.newSetFromMap(new IdentityHashMap<>());
         for (int t = 0; t < found.size(); t++) {
@@ -197,22 +200,20 @@ final class CrowdFinder {
         }
 
         return found.stream()
-                .map(frame -> CODEC.encode(frame.map(key -> objects(
+                .map(frame -> frame.map(key -> objects(
                         key.frame(),
                         key.objects().stream()
-                                .filter(instance -> !movingOnly || confirmed.contains(instance))
+                                .filter(instance -> !config.movingOnly() || confirmed.contains(instance))
                                 .map(resemblance::rate)
                                 .filter(instance -> instance.score() >= WEAKEST)
-                                .toList()))))
+                                .toList())))
                 .toList();
     }
 
-    private List<byte[]> idle(FrameRange part) {
+    private List<Optional<FrameObjects>> idle(FrameRange part) {
         return IntStream.range(part.first(), part.end())
-                .mapToObj(frame -> CODEC.encode(
-                        (frame - part.first()) % IDLE_STEP == 0
-                                ? Optional.of(objects(frame, List.of()))
-                                : Optional.empty()))
+                .mapToObj(frame ->
+                        Optional.of(objects(frame, List.of())).filter(none -> (frame - part.first()) % IDLE_STEP == 0))
                 .toList();
     }
 

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Proposes what the shipped instance network finds where the objects of motion are small or many. */
+/** Proposes what the shipped instance network finds in crowds, where motion misses and merges objects. */
 public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network, Segmenter segmenter)
         implements Proposer {
 
@@ -43,7 +43,7 @@ public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network,
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        return CrowdFinder.key(motion.key(keys, chunk));
+        return CrowdFinder.key(motion.key(keys, chunk), keys.config().instances());
     }
 
     @Override
@@ -54,6 +54,11 @@ public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network,
     /** Workers of 0.1.0 lack it, and no setting tells them so. */
     @Override
     public boolean mayBeSkipped() {
+        return true;
+    }
+
+    @Override
+    public boolean needsEvidence() {
         return true;
     }
 

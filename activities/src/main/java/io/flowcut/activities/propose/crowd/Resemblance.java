@@ -18,6 +18,9 @@ final class Resemblance {
     /** Share of the examples, the most similar ones, that an instance is compared with. A few of them are mistakes. */
     private static final double NEAREST = 0.1;
 
+    /** More of them would let the usual objects of a scene outvote a rarer kind, such as people who are far away. */
+    private static final int MOST_NEAREST = 5;
+
     /** The cosine similarities at which an instance keeps none and all of its score. */
     private static final double UNLIKE = 0.35;
 
@@ -47,7 +50,7 @@ final class Resemblance {
 
     private double similarity(FrameObject instance) {
         Embedding own = Objects.requireNonNull(instance.embedding());
-        int nearest = (int) Math.ceil(NEAREST * examples.size());
+        int nearest = Math.min(MOST_NEAREST, (int) Math.ceil(NEAREST * examples.size()));
         return examples.stream()
                 .mapToDouble(own::similarity)
                 .sorted()

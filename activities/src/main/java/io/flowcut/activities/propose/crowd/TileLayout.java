@@ -14,13 +14,19 @@ import java.util.Optional;
  * @param window the pixels of the frames that it sees
  * @param rows patches that the window is divided into
  * @param step frames from one key frame to the next
+ * @param sample whether key frames lie in the middle of their steps, and none at the ends
  */
-record TileLayout(Box window, int rows, int columns, int step) {
+record TileLayout(Box window, int rows, int columns, int step, boolean sample) {
 
     private static final int PATCHES_PER_FRAME = 240;
     private static final double KEY_FRAMES_PER_SECOND = 5;
     private static final int SHORTEST_STEP = 3;
     private static final int LONGEST_STEP = 5;
+
+    /** Frames for each one that is sampled, and its patches. It only has to tell a few objects from many. */
+    private static final int SAMPLE_STEP = 32;
+
+    private static final int SAMPLE_PATCHES = 600;
 
     /** Pixels along a patch below which enlarging shows nothing new. */
     private static final double FINEST = 8;
@@ -52,18 +58,23 @@ record TileLayout(Box window, int rows, int columns, int step) {
                 .within(new Box(0, 0, width, height));
         int step = (int)
                 Math.max(SHORTEST_STEP, Math.min(LONGEST_STEP, Math.rint(framesPerSecond / KEY_FRAMES_PER_SECOND)));
-        return Optional.of(of(window, step));
+        return Optional.of(of(window, step * PATCHES_PER_FRAME, step, false));
     }
 
-    static TileLayout of(Box window, int step) {
-        double patches = Math.max(
-                InstanceNetwork.FEWEST_PATCHES, Math.min(step * PATCHES_PER_FRAME, window.area() / FINEST / FINEST));
+    /** A few frames of a part of so many, with less detail. */
+    TileLayout sampleOf(int frames) {
+        return of(window, SAMPLE_PATCHES, frames / Math.max(1, frames / SAMPLE_STEP), true);
+    }
+
+    private static TileLayout of(Box window, int mostPatches, int step, boolean sample) {
+        double patches =
+                Math.max(InstanceNetwork.FEWEST_PATCHES, Math.min(mostPatches, window.area() / FINEST / FINEST));
         int down = (int) Math.max(1, Math.rint(Math.sqrt(patches * window.height() / window.width())));
-        return new TileLayout(window, down, (int) Math.ceil(patches / down), step);
+        return new TileLayout(window, down, (int) Math.ceil(patches / down), step, sample);
     }
 
     /** @param frame counted from the first of a part of so many frames */
     boolean isKeyFrame(int frame, int frames) {
-        return frame % step == 0 || frame == frames - 1;
+        return sample ? frame % step == step / 2 : frame % step == 0 || frame == frames - 1;
     }
 }

@@ -1,4 +1,4 @@
 /**
- * The proposer that adds the instances which motion misses or merges, where objects are small or many.
+ * The proposer that adds the instances which motion misses or merges in crowds.
  */
 package io.flowcut.activities.propose.crowd;

@@ -47,7 +47,8 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     public StepKey key(VideoKeys keys, FrameRange chunk) {
         String network =
                 config.plan().usesObjectness() ? ShippedModel.FUSION.use().sha256() : "";
-        return ObjectFinder.key(keys.tokens(keys.wholeVideo()), network, config.instances(), chunk);
+        return ObjectFinder.key(
+                keys.tokens(keys.wholeVideo()), network, config.instances().ofMotion(), chunk);
     }
 
     @Override

@@ -23,6 +23,15 @@ class ResemblanceTest {
     }
 
     @Test
+    void aRareKindOfMovingObjectIsNotOutvotedByTheUsualOne() {
+        Resemblance resemblance = new Resemblance();
+        for (int i = 0; i < 200; i++) {
+            resemblance.confirm(i < 5 ? instance(0, 0, 1) : instance(0, 1, 0));
+        }
+        assertThat(resemblance.rate(instance(50, 0, 1)).score()).isGreaterThan(0.8);
+    }
+
+    @Test
     void nothingCountsWhereMotionConfirmsNothing() {
         assertThat(new Resemblance().rate(instance(0, 1, 0)).score()).isZero();
     }
