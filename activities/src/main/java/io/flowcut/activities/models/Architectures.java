@@ -1,5 +1,7 @@
 package io.flowcut.activities.models;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.detector.GraphDetector;
 import io.flowcut.activities.models.detr.Detr;
@@ -54,7 +56,8 @@ public final class Architectures {
             ModelRuntime runtime, String name, ModelCard.Kind kind, Class<N> type) {
         ModelFolder folder = find(runtime.cache(), name);
         if (folder.card().kind() != kind) {
-            throw refused(folder, "a model for " + folder.card().kind().word() + ", not for " + kind.word());
+            throw missingModel(
+                    folder.path(), "a model for " + folder.card().kind().word() + ", not for " + kind.word());
         }
         Architecture<?> architecture = of(folder);
         return runtime.open(folder, architecture.loader().andThen(type::cast), architecture.callsAtOnce());
@@ -80,8 +83,8 @@ public final class Architectures {
                 .filter(one ->
                         one.kind() == folder.card().kind() && one.hub().types().isEmpty() == graph)
                 .findFirst()
-                .orElseThrow(() -> refused(
-                        folder,
+                .orElseThrow(() -> missingModel(
+                        folder.path(),
                         folder.card().file() + " is no network for "
                                 + folder.card().kind().word()));
     }
@@ -102,9 +105,5 @@ public final class Architectures {
                                 + ALL.stream()
                                         .flatMap(one -> one.hub().types().stream())
                                         .collect(Collectors.joining(", "))));
-    }
-
-    private static FlowCutException refused(ModelFolder folder, String cause) {
-        return new FlowCutException(ErrorType.MISSING_MODEL, folder.path() + ": " + cause);
     }
 }

@@ -117,12 +117,11 @@ public final class Benchmark {
             int batch = Detector.batch(network).size();
             byte[] frames =
                     Bytes.concat(Collections.nCopies(batch, frame.pixels()).toArray(byte[][]::new));
-            return new Work(
-                    batch,
-                    true,
-                    () -> sorted(network.run("frames", loaded -> loaded.run(frames, batch, HEIGHT, WIDTH, 3)).stream()
-                            .map(output -> output.item(batch - 1))
-                            .toList()));
+            return new Work(batch, true, () -> {
+                List<Tensor> outputs = network.run("frames", loaded -> loaded.run(frames, batch, HEIGHT, WIDTH, 3));
+                return sorted(
+                        outputs.stream().map(output -> output.item(batch - 1)).toList());
+            });
         });
     }
 

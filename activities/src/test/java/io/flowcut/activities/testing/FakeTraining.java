@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -74,7 +75,8 @@ public final class FakeTraining implements TrainingBackend {
             public TrainingClip clip(long position) {
                 byte[] rgb = new byte[3 * height * width];
                 rgb[0] = (byte) (position * 31 + config.loop().seed());
-                return new TrainingClip(1, height, width, new ClipFrames(rgb, new byte[0]), 0, new byte[0]);
+                return new TrainingClip(
+                        1, height, width, new ClipFrames(rgb, new byte[0]), List.of(), new byte[0], false);
             }
 
             @Override

@@ -46,6 +46,16 @@ public class FlowCutException extends RuntimeException {
         return new FlowCutException(ErrorType.BAD_INPUT, source + ": " + cause);
     }
 
+    /** A model that is not there, or cannot be used; {@code source} is its file, folder or name. */
+    public static FlowCutException missingModel(Object source, String cause) {
+        return missingModel(source, cause, null);
+    }
+
+    /** The same with the failure that showed it. */
+    public static FlowCutException missingModel(Object source, String cause, @Nullable Throwable thrown) {
+        return new FlowCutException(ErrorType.MISSING_MODEL, source + ": " + cause, thrown);
+    }
+
     /** An object that should be in the store and is missing or damaged. */
     public static FlowCutException lost(Object source, String cause, @Nullable Throwable thrown) {
         return new FlowCutException(ErrorType.LOST_ARTIFACT, source + ": " + cause, thrown);

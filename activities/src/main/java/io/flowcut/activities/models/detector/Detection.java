@@ -40,15 +40,6 @@ record Detection(
                 values[at] * across - width / 2, values[at + 1] * down - height / 2, width, height);
     }
 
-    /** The index of the largest of some numbers, counted from the first of them. */
-    static int largest(float[] values, int from, int count) {
-        int best = 0;
-        for (int i = 1; i < count; i++) {
-            best = values[from + i] > values[from + best] ? i : best;
-        }
-        return best;
-    }
-
     double iou(Detection other) {
         Rectangle2D both = box.createIntersection(other.box);
         double shared = both.isEmpty() ? 0 : area(both);

@@ -12,15 +12,10 @@ public interface Detector extends AutoCloseable {
     double FLOOR = 0.05;
 
     /**
-     * The objects of all classes with a score of at least {@link #FLOOR}, best first, after the post-processing of the network's makers.
-     * Each is on the grid of the image, has at least one pixel, and has the name of its class as its category. Only its box is known
-     * unless the network gives masks.
+     * For each of images of one size, the objects with a score of at least {@link #FLOOR}, best first, after the post-processing of the
+     * network's makers. Each is on the grid of the image, has at least one pixel, and has the name of its class as its category.
+     * Only its box is known unless the network gives masks.
      */
-    default List<FrameObject> detect(RgbImage image) {
-        return detectAll(List.of(image)).get(0);
-    }
-
-    /** The same for each of several images of one size. */
     List<List<FrameObject>> detectAll(List<RgbImage> images);
 
     /** How many images {@link #detectAll} best gets. */

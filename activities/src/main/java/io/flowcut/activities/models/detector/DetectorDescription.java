@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.detector;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.flowcut.activities.models.architecture.Normalisation;
@@ -9,7 +11,6 @@ import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.TransformersConfig;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -80,7 +81,7 @@ public final class DetectorDescription {
                     .map(description ->
                             description.card(name, origin, file.getFileName().toString()));
         } catch (Layout.Mismatch | IllegalArgumentException e) {
-            throw new FlowCutException(ErrorType.MISSING_MODEL, origin.source() + ": " + e.getMessage(), e);
+            throw missingModel(origin.source(), String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -213,11 +214,8 @@ public final class DetectorDescription {
 
     /** RF-DETR's names tell which of its logits are unused. */
     private List<String> inMetadata() {
-        return new MetadataNames(graph).byIndex(isRfDetr() ? logits() : 0);
-    }
-
-    private boolean isRfDetr() {
-        return layout instanceof QueryLayout queries && queries.rfDetr();
+        boolean rfDetr = layout instanceof QueryLayout queries && queries.rfDetr();
+        return new MetadataNames(graph).byIndex(rfDetr ? logits() : 0);
     }
 
     private List<String> inConfig() {

@@ -1,7 +1,8 @@
 package io.flowcut.activities.models.detector;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import ai.djl.engine.EngineException;
-import com.google.common.primitives.Floats;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
@@ -57,9 +58,10 @@ public final class GraphDetector implements Detector {
         // Ultralytics traces its suppression for one image, and finds nothing in the others.
         takesBatches = !signature.says("args").contains("'nms': True")
                 && signature.inputs().stream().allMatch(port -> port.shape().indexOf(0) == 0);
-        layout = Layout.of(signature).orElseThrow(() -> refused(folder, DetectorDescription.unknown(signature)));
+        layout = Layout.of(signature)
+                .orElseThrow(() -> missingModel(folder.path(), DetectorDescription.unknown(signature)));
         if (layout.masks() != card.masks()) {
-            throw refused(folder, "its card must say \"masks\": " + layout.masks());
+            throw missingModel(folder.path(), "its card must say \"masks\": " + layout.masks());
         }
         classes = layout instanceof YoloLayout ? new MetadataNames(signature).ordered(card.classes()) : card.classes();
         // The framing pads.
@@ -78,15 +80,10 @@ public final class GraphDetector implements Detector {
         try {
             return OnnxSignature.model(folder.modelFile())
                     .map(model -> OnnxSignature.of(placement.device().isGpu() ? CudaGraph.of(model) : model))
-                    .orElseThrow(() -> refused(folder, "a detector must be an ONNX file"));
+                    .orElseThrow(() -> missingModel(folder.path(), "a detector must be an ONNX file"));
         } catch (IOException e) {
-            throw new FlowCutException(
-                    ErrorType.MISSING_MODEL, folder.modelFile() + ": cannot be read: " + e.getMessage(), e);
+            throw missingModel(folder.modelFile(), "cannot be read: " + e.getMessage(), e);
         }
-    }
-
-    private static FlowCutException refused(ModelFolder folder, String cause) {
-        return new FlowCutException(ErrorType.MISSING_MODEL, folder.path() + ": " + cause);
     }
 
     /** No drawn image shows every detector one of its classes, so this can only see that the outputs fit the layout and the card. */
@@ -195,10 +192,8 @@ public final class GraphDetector implements Detector {
         int batch = pixels.length(0);
         return switch (port.name()) {
             case DeployedLayout.SIZES ->
-                new Tensor(
-                        new long[] {batch, 2},
-                        Floats.concat(Collections.nCopies(batch, new float[] {pixels.length(3), pixels.length(2)})
-                                .toArray(float[][]::new)));
+                Tensor.concat(Collections.nCopies(
+                        batch, new Tensor(new long[] {1, 2}, new float[] {pixels.length(3), pixels.length(2)})));
             case PIXEL_MASK -> {
                 // Optimum's exports fix its size, whatever that of the image is.
                 int rows = port.shape().get(1) > 0 ? port.shape().get(1) : pixels.length(2);

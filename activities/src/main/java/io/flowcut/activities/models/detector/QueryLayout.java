@@ -3,6 +3,7 @@ package io.flowcut.activities.models.detector;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
 import java.util.Arrays;
 import java.util.List;
@@ -88,13 +89,11 @@ record QueryLayout(int logits, int boxes, int maskLogits, boolean rfDetr) implem
                 : IntStream.range(0, all.values().length)
                         .mapToObj(i ->
                                 new Choice(i / width, i % width, (float) (1 / (1 + Math.exp(-all.values()[i])))));
+        float[] centres = outputs.get(boxes).values();
+        ImageSize size = framing.size();
         return choices.filter(choice -> choice.score >= Detector.FLOOR)
                 .map(choice -> new Detection(
-                        Detection.centred(
-                                outputs.get(boxes).values(),
-                                4 * choice.query,
-                                framing.size().width(),
-                                framing.size().height()),
+                        Detection.centred(centres, 4 * choice.query, size.width(), size.height()),
                         choice.score,
                         choice.category,
                         masks() ? new Detection.Mask(() -> mask(outputs.get(maskLogits), choice.query), false) : null))
@@ -115,7 +114,7 @@ record QueryLayout(int logits, int boxes, int maskLogits, boolean rfDetr) implem
 
     private static Choice bySoftmax(float[] logits, int query, int width) {
         int from = query * width;
-        int category = Detection.largest(logits, from, width - 1);
+        int category = Tensor.argmax(logits, from, width - 1);
         double sum = 0;
         for (int i = from; i < from + width; i++) {
             sum += Math.exp((double) logits[i] - logits[from + category]);

@@ -126,24 +126,20 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
         int width = table.length(2);
         int boxAndScores = width - (prototypes == null ? 0 : prototypes.length(1));
         int first = scores == Scores.EACH_CLASS ? 4 : 5;
-        boolean shares = isRtDetr();
+        ImageSize size = framing.size();
         List<Detection> found = new ArrayList<>();
         for (int row = 0; row < values.length; row += width) {
             int category = scores == Scores.BEST_AND_ITS_CLASS
                     ? (int) values[row + 5]
-                    : Detection.largest(values, row + first, boxAndScores - first);
+                    : Tensor.argmax(values, row + first, boxAndScores - first);
             float score = switch (scores) {
                 case EACH_CLASS -> values[row + first + category];
                 case OBJECTNESS_AND_EACH_CLASS -> values[row + 4] * values[row + first + category];
                 case BEST_AND_ITS_CLASS -> values[row + 4];
             };
             if (score >= Detector.FLOOR) {
-                Rectangle2D box = shares
-                        ? Detection.centred(
-                                values,
-                                row,
-                                framing.size().width(),
-                                framing.size().height())
+                Rectangle2D box = isRtDetr
+                        ? Detection.centred(values, row, size.width(), size.height())
                         : scores == Scores.BEST_AND_ITS_CLASS
                                 ? Detection.corners(values, row)
                                 : Detection.centred(values, row, 1, 1);
@@ -172,15 +168,8 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
     }
 
     private static Tensor transposed(Tensor table) {
-        int rows = table.length(1);
-        int columns = table.length(2);
-        float[] values = new float[rows * columns];
-        for (int column = 0, i = 0; column < columns; column++) {
-            for (int row = 0; row < rows; row++) {
-                values[i++] = table.values()[row * columns + column];
-            }
-        }
-        return new Tensor(new long[] {1, columns, rows}, values);
+        return new Tensor(
+                new long[] {1, table.length(2), table.length(1)}, Tensor.transposed(table.values(), table.length(1)));
     }
 
     private static Tensor combine(Tensor prototypes, float[] coefficients, int from) {

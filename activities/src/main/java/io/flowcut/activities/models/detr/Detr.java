@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.detr;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.flowcut.activities.base.storage.Sha256;
@@ -12,14 +14,13 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.TransformersConfig;
-import io.flowcut.workflows.error.ErrorType;
-import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /** DETR (Carion et al., End-to-End Object Detection with Transformers, 2020) as ONNX operators. Weights have the names that they have on the hub. */
@@ -51,12 +52,9 @@ public final class Detr {
         new Detr(origin.source(), config, WeightsFile.read(weights)).write(file);
         Files.delete(weights);
         Files.delete(weights.resolveSibling(TransformersConfig.FILE));
-        return DetectorDescription.card(
-                        file,
-                        name,
-                        origin,
-                        List.of(),
-                        other -> other.equals(TransformersConfig.FILE) ? config : MissingNode.getInstance())
+        Function<String, JsonNode> beside =
+                other -> other.equals(TransformersConfig.FILE) ? config : MissingNode.getInstance();
+        return DetectorDescription.card(file, name, origin, List.of(), beside)
                 .orElseThrow()
                 .with(input)
                 .as(name, Sha256.of(file), false);
@@ -67,7 +65,8 @@ public final class Detr {
         if (config.path("dilation").asBoolean()
                 || !config.path("position_embedding_type").asText("sine").equals("sine")
                 || !config.path("activation_function").asText("relu").equals("relu")) {
-            throw refused(
+            throw missingModel(
+                    source,
                     "a DETR with dilation, learned positions or another activation than ReLU must be exported as ONNX first");
         }
         Value features = convolution(
@@ -95,29 +94,21 @@ public final class Detr {
                     name, attend(name + "encoder_attn", "decoder", objects, objects.add(queries), keys, memory));
         }
         objects = normalise("model.decoder.layernorm", objects);
-        graph.output(
-                "logits",
-                dense("class_labels_classifier", objects),
-                1,
-                count,
-                config.path("id2label").size() + 1);
-        Value hidden = dense(
-                        "bbox_predictor.layers.1",
-                        dense("bbox_predictor.layers.0", objects).apply("Relu"))
-                .apply("Relu");
+        int logits = config.path("id2label").size() + 1;
+        graph.output("logits", dense("class_labels_classifier", objects), 1, count, logits);
+        Value hidden = dense("bbox_predictor.layers.0", objects).apply("Relu");
+        hidden = dense("bbox_predictor.layers.1", hidden).apply("Relu");
         graph.output("pred_boxes", dense("bbox_predictor.layers.2", hidden).apply("Sigmoid"), 1, count, 4);
         graph.write(file);
     }
 
     /** A ResNet of bottlenecks, as deep as its weights go. */
     private Value resNet(Value image) {
+        Map<String, Object> pooling = Map.of(
+                "kernel_shape", new long[] {3, 3}, "strides", new long[] {2, 2}, "pads", new long[] {1, 1, 1, 1});
         Value value = normalised(image, BACKBONE + "conv1", BACKBONE + "bn1", 2)
                 .apply("Relu")
-                .apply(
-                        "MaxPool",
-                        Map.of("kernel_shape", new long[] {3, 3}, "strides", new long[] {2, 2}, "pads", new long[] {
-                            1, 1, 1, 1
-                        }));
+                .apply("MaxPool", pooling);
         for (int stage = 1; stage <= 4; stage++) {
             String name = BACKBONE + "layer" + stage + ".";
             int stride = stage == 1 ? 1 : 2;
@@ -225,11 +216,10 @@ public final class Detr {
     /** Each is used once, and is then in the graph alone, which halves the memory. */
     private Tensor take(String name) {
         return Optional.ofNullable(weights.remove(name))
-                .orElseThrow(() -> refused("the weights " + name
-                        + " are missing; FlowCut reads DETR for object detection with timm's ResNet-50 or -101"));
-    }
-
-    private FlowCutException refused(String cause) {
-        return new FlowCutException(ErrorType.MISSING_MODEL, source + ": " + cause);
+                .orElseThrow(
+                        () -> missingModel(
+                                source,
+                                "the weights " + name
+                                        + " are missing; FlowCut reads DETR for object detection with timm's ResNet-50 or -101"));
     }
 }

@@ -11,7 +11,6 @@ import io.flowcut.activities.models.layers.Attention;
 import io.flowcut.activities.models.layers.CubicCurve;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
-import io.flowcut.activities.models.layers.Layer.Start;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.OnnxGraph;
@@ -28,11 +27,10 @@ import java.util.Optional;
  * from images alone. Weights have the names that they have on the Hugging Face hub.
  */
 final class Dinov2 extends Layer {
-    private static final Start NOTHING = Start.constant(0);
 
     private final Parameter patches;
     private final Parameter patchShift;
-    private final Parameter picture;
+    private final Parameter classToken;
     private final Parameter places;
     /** Tokens of no place, which newer models have (Darcet et al., Vision Transformers Need Registers, 2024). */
     private final Optional<Parameter> registers;
@@ -48,24 +46,19 @@ final class Dinov2 extends Layer {
         width = config.path("hidden_size").asInt();
         patch = config.path("patch_size").asInt();
         side = config.path("image_size").asInt() / patch;
-        patches = weight("embeddings.patch_embeddings.projection.weight", NOTHING, width, 3, patch, patch);
-        patchShift = weight("embeddings.patch_embeddings.projection.bias", NOTHING, width);
-        picture = weight("embeddings.cls_token", NOTHING, 1, 1, width);
-        places = weight("embeddings.position_embeddings", NOTHING, 1, 1L + side * side, width);
+        patches = pretrained("embeddings.patch_embeddings.projection.weight", width, 3, patch, patch);
+        patchShift = pretrained("embeddings.patch_embeddings.projection.bias", width);
+        classToken = pretrained("embeddings.cls_token", 1, 1, width);
+        places = pretrained("embeddings.position_embeddings", 1, 1L + side * side, width);
         int count = config.path("num_register_tokens").asInt();
-        registers = count > 0
-                ? Optional.of(weight("embeddings.register_tokens", NOTHING, 1, count, width))
-                : Optional.empty();
+        registers =
+                count > 0 ? Optional.of(pretrained("embeddings.register_tokens", 1, count, width)) : Optional.empty();
         double epsilon = config.path("layer_norm_eps").asDouble();
+        int heads = config.path("num_attention_heads").asInt();
+        int hidden = width * config.path("mlp_ratio").asInt();
+        boolean gated = config.path("use_swiglu_ffn").asBoolean();
         for (int i = 0; i < config.path("num_hidden_layers").asInt(); i++) {
-            blocks.add(part(
-                    "encoder.layer." + i,
-                    new Block(
-                            width,
-                            config.path("num_attention_heads").asInt(),
-                            width * config.path("mlp_ratio").asInt(),
-                            config.path("use_swiglu_ffn").asBoolean(),
-                            epsilon)));
+            blocks.add(part("encoder.layer." + i, new Block(width, heads, hidden, gated, epsilon)));
         }
         last = part("layernorm", new LayerNormalization(width, epsilon));
     }
@@ -93,7 +86,7 @@ final class Dinov2 extends Layer {
             keys = part("attention.attention.key", new Dense(width, width));
             values = part("attention.attention.value", new Dense(width, width));
             mixed = part("attention.output.dense", new Dense(width, width));
-            attentionScale = weight("layer_scale1.lambda1", NOTHING, width);
+            attentionScale = pretrained("layer_scale1.lambda1", width);
             between = part("norm2", new LayerNormalization(width, epsilon));
             this.gated = gated;
             int half = (hidden * 2 / 3 + 7) / 8 * 8;
@@ -102,7 +95,7 @@ final class Dinov2 extends Layer {
                     : part("mlp.fc1", new Dense(width, hidden));
             narrowing =
                     gated ? part("mlp.weights_out", new Dense(half, width)) : part("mlp.fc2", new Dense(hidden, width));
-            scale = weight("layer_scale2.lambda1", NOTHING, width);
+            scale = pretrained("layer_scale2.lambda1", width);
         }
 
         /** @param tokens of all images (B * N, C): in one long list, products are faster and add the shift as well */
@@ -181,14 +174,7 @@ final class Dinov2 extends Layer {
         long batch = pictures.getShape().get(0);
         long rows = pictures.getShape().get(2) / patch;
         long columns = pictures.getShape().get(3) / patch;
-        NDArray seen = Conv2d.conv2d(
-                        pictures,
-                        pass.weight(patches),
-                        pass.weight(patchShift),
-                        new Shape(patch, patch),
-                        new Shape(0, 0),
-                        new Shape(1, 1),
-                        1)
+        NDArray seen = Conv2d.conv2d(pictures, pass.weight(patches), pass.weight(patchShift), new Shape(patch, patch))
                 .singletonOrThrow()
                 .reshape(batch, width, rows * columns)
                 .swapAxes(1, 2);
@@ -200,19 +186,13 @@ final class Dinov2 extends Layer {
     /** (1, rows * columns, C): the position embeddings of a grid of patches. */
     private NDArray positions(Pass pass, long rows, long columns) {
         CubicCurve curve = registers.isPresent() ? CubicCurve.SMOOTH : CubicCurve.PLAIN;
-        NDArray grid = curve.along(pass, rows, pass.exact(places).get(":, 1:").reshape(side, side * width))
-                .reshape(rows, side, width)
-                .swapAxes(0, 1)
-                .reshape(side, rows * width);
-        return curve.along(pass, columns, grid)
-                .reshape(columns, rows, width)
-                .swapAxes(0, 1)
-                .reshape(1, rows * columns, width);
+        NDArray learned = pass.exact(places).get(":, 1:").reshape(side, side, width);
+        return curve.resize(pass, learned, rows, columns).reshape(1, rows * columns, width);
     }
 
     /** (1, tokens, C): the class token and the registers. */
     private NDArray leadingTokens(Pass pass) {
-        NDArray whole = pass.exact(picture).add(pass.exact(places).get(":, 0:1"));
+        NDArray whole = pass.exact(classToken).add(pass.exact(places).get(":, 0:1"));
         return registers.map(extra -> whole.concat(pass.exact(extra), 1)).orElse(whole);
     }
 

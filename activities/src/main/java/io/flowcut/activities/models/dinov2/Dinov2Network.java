@@ -33,8 +33,6 @@ public final class Dinov2Network implements TensorNetwork {
     private final Optional<SideBySide> sideBySide;
 
     /**
-     * Loads a network.
-     *
      * @param manager of the device that it shall run on; closed with it
      * @param weights model.safetensors, with config.json beside it
      * @param atATime images that are computed side by side, each on one core; 1 = the engine divides its work, as on a

@@ -4,7 +4,6 @@ import ai.djl.pytorch.jni.JniUtils;
 import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.models.layers.Tensor;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -14,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Computes the images of a batch side by side, each on one core. The threads that an engine puts on one image wait for
@@ -47,44 +47,23 @@ final class SideBySide implements AutoCloseable {
         JniUtils.setNumThreads(usual);
     }
 
-    /**
-     * Computes a batch.
-     *
-     * @param network takes and gives a batch of one; called by several threads at a time
-     */
+    /** @param network takes and gives a batch of one; called by several threads at a time */
     Tensor run(Tensor batch, UnaryOperator<Tensor> network) {
-        long[] one = batch.shape().clone();
-        one[0] = 1;
-        int count = batch.length(0);
-        int length = batch.values().length / count;
-        List<Callable<Tensor>> pictures = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            float[] values = Arrays.copyOfRange(batch.values(), i * length, (i + 1) * length);
-            pictures.add(() -> network.apply(new Tensor(one, values)));
-        }
+        List<Callable<Tensor>> images = IntStream.range(0, batch.length(0))
+                .<Callable<Tensor>>mapToObj(i -> () -> network.apply(batch.item(i)))
+                .toList();
         try {
             List<Tensor> results = new ArrayList<>();
-            for (Future<Tensor> result : threads.invokeAll(pictures)) {
+            for (Future<Tensor> result : threads.invokeAll(images)) {
                 results.add(result.get());
             }
-            return joined(results);
+            return Tensor.concat(results);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted between images", e);
         } catch (ExecutionException e) {
             throw Failures.causeOf(e);
         }
-    }
-
-    private static Tensor joined(List<Tensor> parts) {
-        long[] shape = parts.get(0).shape().clone();
-        shape[0] = parts.size();
-        int length = parts.get(0).values().length;
-        float[] values = new float[parts.size() * length];
-        for (int i = 0; i < parts.size(); i++) {
-            System.arraycopy(parts.get(i).values(), 0, values, i * length, length);
-        }
-        return new Tensor(shape, values);
     }
 
     @Override

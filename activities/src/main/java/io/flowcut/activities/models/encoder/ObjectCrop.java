@@ -2,13 +2,10 @@ package io.flowcut.activities.models.encoder;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
-import org.bytedeco.opencv.global.opencv_core;
-import org.bytedeco.opencv.global.opencv_imgproc;
-import org.bytedeco.opencv.opencv_core.Mat;
-import org.bytedeco.opencv.opencv_core.Size;
 
 /**
  * A square image of one object, as the networks see it.
@@ -50,7 +47,7 @@ public record ObjectCrop(RgbImage image, byte[] mask) {
 
     /** An image that is cropped closely around one object. Taking all of it names more tracks rightly than weighting it by objectness. */
     public static ObjectCrop whole(RgbImage image) {
-        return of(image, Rle.ofCounts(image.width(), image.height(), new int[] {0, image.width() * image.height()}));
+        return of(image, Rle.full(image.width(), image.height()));
     }
 
     /**
@@ -73,16 +70,7 @@ public record ObjectCrop(RgbImage image, byte[] mask) {
                     channels * ((y - top) * side + from - left),
                     length);
         }
-        try (Mat full = new Mat(side, side, opencv_core.CV_8UC(channels));
-                Mat scaled = new Mat();
-                Size size = new Size(SIDE, SIDE)) {
-            full.data().put(part);
-            opencv_imgproc.resize(
-                    full, scaled, size, 0, 0, side > SIDE ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_CUBIC);
-            byte[] result = new byte[channels * SIDE * SIDE];
-            scaled.data().get(result);
-            return result;
-        }
+        return ImageTensor.resized(part, side, side, SIDE, SIDE);
     }
 
     /** The image with the object's surroundings faded towards grey. */

@@ -16,9 +16,9 @@ import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Flow by a network, such as RAFT (Teed and Deng, RAFT: Recurrent All-Pairs Field Transforms for Optical Flow, ECCV 2020).
@@ -41,7 +41,7 @@ public final class NetworkFlow implements FlowEstimator {
 
     private final FlowConfig config;
     private final Model<Graph> model;
-    private final ImageTensor pictures;
+    private final ImageTensor images;
     private Optional<BatchSize> batch = Optional.empty();
 
     /** @param model closed with this */
@@ -53,7 +53,7 @@ public final class NetworkFlow implements FlowEstimator {
     NetworkFlow(FlowConfig config, Model<Graph> model, ModelCard.Input input) {
         this.config = config;
         this.model = model;
-        pictures = new ImageTensor(input);
+        images = new ImageTensor(input);
     }
 
     @Override
@@ -73,14 +73,10 @@ public final class NetworkFlow implements FlowEstimator {
 
     private List<FlowField> run(List<ImagePair> pairs, ImageSize field) {
         ImageSize size = model.card().input().fixedSize().orElse(field);
-        List<RgbImage> from = new ArrayList<>(pairs.size());
-        List<RgbImage> to = new ArrayList<>(pairs.size());
-        for (ImagePair pair : pairs) {
-            from.add(pair.from());
-            to.add(pair.to());
-        }
+        List<RgbImage> from = pairs.stream().map(ImagePair::from).toList();
+        List<RgbImage> to = pairs.stream().map(ImagePair::to).toList();
         List<Tensor> inputs =
-                List.of(pictures.of(from, size.height(), size.width()), pictures.of(to, size.height(), size.width()));
+                List.of(images.of(from, size.height(), size.width()), images.of(to, size.height(), size.width()));
         Tensor output = model.run(
                 inputs.get(0) + " and " + inputs.get(1),
                 graph -> graph.run(inputs).get(0));
@@ -94,11 +90,9 @@ public final class NetworkFlow implements FlowEstimator {
                     model.folder().path() + ": gives " + output + " for " + pairs.size() + " pairs of " + size
                             + "; expected flow of shape (" + pairs.size() + ", 2, height, width)");
         }
-        List<FlowField> fields = new ArrayList<>(pairs.size());
-        for (int i = 0; i < pairs.size(); i++) {
-            fields.add(field(output, i, size, field));
-        }
-        return fields;
+        return IntStream.range(0, pairs.size())
+                .mapToObj(i -> field(output, i, size, field))
+                .toList();
     }
 
     /** The field of one pair without the padding, resampled where the model worked at another size. */

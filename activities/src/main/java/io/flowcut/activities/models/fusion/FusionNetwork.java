@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.fusion;
 
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.layers.Tensor;
@@ -35,11 +36,9 @@ public final class FusionNetwork {
     public float[] process(List<float[]> cues, int width, int height) {
         int across = (width + MULTIPLE - 1) / MULTIPLE * MULTIPLE;
         int down = (height + MULTIPLE - 1) / MULTIPLE * MULTIPLE;
-        float[] planes = new float[cues.size() * down * across];
-        for (int k = 0; k < cues.size(); k++) {
-            System.arraycopy(
-                    fitted(cues.get(k), width, height, across, down), 0, planes, k * down * across, down * across);
-        }
+        float[] planes = Floats.concat(cues.stream()
+                .map(cue -> fitted(cue, width, height, across, down))
+                .toArray(float[][]::new));
         Tensor input = new Tensor(new long[] {1, cues.size(), down, across}, planes);
         Tensor objects =
                 network.run(input.toString(), graph -> graph.run(List.of(input)).get(0));

@@ -13,17 +13,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * Makes others who want the same blob wait for it, in this process and in others. It saves a second download, no more:
  * some file systems of clusters have no locks, and {@link BlobDownload} does without.
  */
-final class BlobLock implements AutoCloseable {
+record BlobLock(ReentrantLock own, FileChannel channel) implements AutoCloseable {
     /** A file's lock holds between processes alone. */
     private static final ConcurrentMap<Path, ReentrantLock> OWN = new ConcurrentHashMap<>();
-
-    private final ReentrantLock own;
-    private final FileChannel channel;
-
-    private BlobLock(ReentrantLock own, FileChannel channel) {
-        this.own = own;
-        this.channel = channel;
-    }
 
     /** Waits until nobody else has it. */
     static BlobLock take(Path file) throws IOException, InterruptedException {

@@ -92,11 +92,8 @@ final class HubCache {
 
     /** Whether nobody has to ask the hub for any of these files. */
     boolean knows(String commit, Collection<String> files) {
-        return files.stream().allMatch(file -> Files.isRegularFile(file(commit, file)) || lacks(commit, file));
-    }
-
-    private boolean lacks(String commit, String file) {
-        return Files.exists(lack(commit, file));
+        return files.stream()
+                .allMatch(file -> Files.isRegularFile(file(commit, file)) || Files.exists(lack(commit, file)));
     }
 
     /** Those of the files that are there. */

@@ -1,7 +1,8 @@
 package io.flowcut.activities.models.hub;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import io.flowcut.activities.base.storage.Redaction;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -17,7 +18,7 @@ final class HubFailure {
 
     /** The model or a file of it is not to be had, and waiting does not help. */
     static FlowCutException missing(String model, String cause) {
-        return new FlowCutException(ErrorType.MISSING_MODEL, "model " + model + ": " + cause);
+        return missingModel("model " + model, cause);
     }
 
     /** The network or the server fails, which may pass. */

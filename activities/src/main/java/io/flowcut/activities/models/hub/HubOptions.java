@@ -4,6 +4,7 @@ import io.flowcut.mlflow.Proxies;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,13 +114,11 @@ public record HubOptions(
             if (!value.matches("[0-9]+")) {
                 throw refused(name, "whole seconds");
             }
-            String digits = value.replaceFirst("^0+", "");
+            long seconds = new BigInteger(value)
+                    .min(BigInteger.valueOf(LONGEST.toSeconds()))
+                    .longValue();
             // None is no patience at all, which the hub's own tools take for a value that is not set.
-            return digits.isEmpty()
-                    ? Duration.ofSeconds(Long.parseLong(SECONDS))
-                    : digits.length() > 5
-                            ? LONGEST
-                            : Duration.ofSeconds(Math.min(Long.parseLong(digits), LONGEST.toSeconds()));
+            return Duration.ofSeconds(seconds == 0 ? Long.parseLong(SECONDS) : seconds);
         }
 
         private static FlowCutException refused(String name, String allowed) {

@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.hub;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -28,12 +27,11 @@ public record Snapshot(String model, String commit, String licence, Map<String, 
     public Path file(String name) {
         Path file = files.get(name);
         if (file == null) {
-            throw new FlowCutException(
-                    ErrorType.MISSING_MODEL,
-                    "model " + model + ": "
-                            + (offline.isEmpty()
-                                    ? "has no " + name
-                                    : name + " is not in the cache, and " + offline + " allows no download"));
+            throw HubFailure.missing(
+                    model,
+                    offline.isEmpty()
+                            ? "has no " + name
+                            : name + " is not in the cache, and " + offline + " allows no download");
         }
         return file;
     }

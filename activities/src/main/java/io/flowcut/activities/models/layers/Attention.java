@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.layers;
 
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.types.Shape;
 
 /**
  * Attention (Vaswani et al. 2017) without ever holding how all tokens compare with all others (Dao et al., FlashAttention,
@@ -28,5 +29,18 @@ public final class Attention {
     /** Queries (B, N, Q, D), keys and values (B, N, K, D) to (B, N, Q, D). PyTorch holds all comparisons of fewer dimensions. */
     public static NDArray attend(NDArray queries, NDArray keys, NDArray values) {
         return ATTENTION.apply(queries, keys, values);
+    }
+
+    /** Self-attention with several heads: three times (B, N, C), which are projected already, to the same. */
+    public static NDArray multiHead(int heads, NDArray queries, NDArray keys, NDArray values) {
+        return attend(splitHeads(queries, heads), splitHeads(keys, heads), splitHeads(values, heads))
+                .swapAxes(1, 2)
+                .reshape(queries.getShape());
+    }
+
+    /** (B, N, C) to (B, heads, N, C / heads). */
+    public static NDArray splitHeads(NDArray tokens, int heads) {
+        Shape shape = tokens.getShape();
+        return tokens.reshape(shape.get(0), shape.get(1), heads, -1).swapAxes(1, 2);
     }
 }

@@ -18,13 +18,19 @@ public enum CubicCurve {
         this.curve = curve;
     }
 
-    /**
-     * Brings the first axis to another length.
-     *
-     * @param learned (side, any)
-     * @return (length, any)
-     */
-    public NDArray along(Pass pass, long length, NDArray learned) {
+    /** Brings position embeddings (height, width, C) to (rows, columns, C). */
+    public NDArray resize(Pass pass, NDArray learned, long rows, long columns) {
+        long width = learned.getShape().get(1);
+        long channels = learned.getShape().get(2);
+        NDArray byColumn = along(pass, rows, learned.reshape(-1, width * channels))
+                .reshape(rows, width, channels)
+                .swapAxes(0, 1)
+                .reshape(width, rows * channels);
+        return along(pass, columns, byColumn).reshape(columns, rows, channels).swapAxes(0, 1);
+    }
+
+    /** (side, any) to (length, any). */
+    private NDArray along(Pass pass, long length, NDArray learned) {
         int from = Math.toIntExact(learned.getShape().get(0));
         int to = Math.toIntExact(length);
         return from == to

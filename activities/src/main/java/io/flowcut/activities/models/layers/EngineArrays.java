@@ -59,14 +59,7 @@ public final class EngineArrays {
         return cast;
     }
 
-    /** Copies numbers into an array, which keeps its memory. */
-    public static void set(NDArray array, float[] values) {
-        try (NDArray shared = array.getManager().create(values, array.getShape())) {
-            array.set(new NDIndex("..."), shared);
-        }
-    }
-
-    /** The same from a direct buffer of FLOAT32, which the engine reads where it lies. */
+    /** Copies a direct buffer of FLOAT32 into an array, which keeps its memory. */
     static void set(NDArray array, ByteBuffer values) {
         try (NDArray shared = array.getManager().create(values, array.getShape(), DataType.FLOAT32)) {
             array.set(new NDIndex("..."), shared);

@@ -5,12 +5,12 @@ import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Parameter;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /**
  * A part of the network that names its weights as torch does: the names of the parts joined by dots. So torchvision's
@@ -28,22 +28,12 @@ public abstract class Layer {
         float[] values(SplittableRandom random, int size);
 
         static Start constant(double value) {
-            return (random, size) -> {
-                float[] values = new float[size];
-                Arrays.fill(values, (float) value);
-                return values;
-            };
+            return each(random -> value);
         }
 
         /** Normally distributed around 0. */
         static Start normal(double deviation) {
-            return (random, size) -> {
-                float[] values = new float[size];
-                for (int i = 0; i < size; i++) {
-                    values[i] = (float) (deviation * random.nextGaussian());
-                }
-                return values;
-            };
+            return each(random -> deviation * random.nextGaussian());
         }
 
         /** Keeps the variance of what flows backward through rectifiers (He et al. 2015, fan out). */
@@ -54,10 +44,14 @@ public abstract class Layer {
         /** Uniform; keeps the variance of what flows forward and backward (Glorot and Bengio 2010). */
         static Start glorot(long fanIn, long fanOut) {
             double bound = Math.sqrt(6.0 / (fanIn + fanOut));
+            return each(random -> bound * (2 * random.nextDouble() - 1));
+        }
+
+        private static Start each(ToDoubleFunction<SplittableRandom> draw) {
             return (random, size) -> {
                 float[] values = new float[size];
                 for (int i = 0; i < size; i++) {
-                    values[i] = (float) (bound * (2 * random.nextDouble() - 1));
+                    values[i] = (float) draw.applyAsDouble(random);
                 }
                 return values;
             };
@@ -73,6 +67,11 @@ public abstract class Layer {
     /** Adds a weight that is trained. */
     protected final Parameter weight(String name, Start start, long... shape) {
         return add(name, start, true, shape);
+    }
+
+    /** Adds a weight whose values always come from a file. */
+    protected final Parameter pretrained(String name, long... shape) {
+        return weight(name, Start.constant(0), shape);
     }
 
     /** Adds a weight that stays as it is. */

@@ -70,11 +70,7 @@ public final class Layers {
         private final Shape dilation;
 
         public Convolution(int in, int out, int kernel, int stride, boolean bias) {
-            this(in, out, kernel, stride, kernel / 2, bias, Start.he((long) out * kernel * kernel));
-        }
-
-        public Convolution(int in, int out, int kernel, int stride, int padding, boolean bias, Start weights) {
-            this(in, out, kernel, stride, padding, 1, bias, weights);
+            this(in, out, kernel, stride, kernel / 2, 1, bias, Start.he((long) out * kernel * kernel));
         }
 
         public Convolution(
@@ -102,14 +98,8 @@ public final class Layers {
         }
 
         public NDArray apply(Pass pass, NDArray input) {
-            return Conv2d.conv2d(
-                            pass.compute(input),
-                            pass.weight(weight),
-                            bias.map(pass::weight).orElse(null),
-                            stride,
-                            padding,
-                            dilation,
-                            1)
+            NDArray shift = bias.map(pass::weight).orElse(null);
+            return Conv2d.conv2d(pass.compute(input), pass.weight(weight), shift, stride, padding, dilation)
                     .singletonOrThrow();
         }
     }

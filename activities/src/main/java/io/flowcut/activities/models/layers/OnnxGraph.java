@@ -9,13 +9,12 @@ import ai.onnx.proto.OnnxMl.NodeProto;
 import ai.onnx.proto.OnnxMl.TensorProto;
 import ai.onnx.proto.OnnxMl.TensorShapeProto;
 import ai.onnx.proto.OnnxMl.ValueInfoProto;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,13 +90,10 @@ public final class OnnxGraph {
     }
 
     public Value constant(Tensor tensor) {
-        ByteBuffer bytes =
-                ByteBuffer.allocate(Float.BYTES * tensor.values().length).order(ByteOrder.LITTLE_ENDIAN);
-        bytes.asFloatBuffer().put(tensor.values());
         return initializer(TensorProto.newBuilder()
                 .setDataType(TensorProto.DataType.FLOAT.getNumber())
-                .addAllDims(boxed(tensor.shape()))
-                .setRawData(UnsafeByteOperations.unsafeWrap(bytes.array())));
+                .addAllDims(Longs.asList(tensor.shape()))
+                .setRawData(UnsafeByteOperations.unsafeWrap(tensor.bytes())));
     }
 
     /** The present values of a weight. */
@@ -114,7 +110,7 @@ public final class OnnxGraph {
         return initializer(TensorProto.newBuilder()
                 .setDataType(TensorProto.DataType.INT64.getNumber())
                 .addDims(values.length)
-                .addAllInt64Data(boxed(values)));
+                .addAllInt64Data(Longs.asList(values)));
     }
 
     private Value initializer(TensorProto.Builder tensor) {
@@ -125,10 +121,6 @@ public final class OnnxGraph {
 
     private Value unnamed() {
         return new Value("flowcut/" + names++);
-    }
-
-    private static List<Long> boxed(long... values) {
-        return Arrays.stream(values).boxed().toList();
     }
 
     /**
@@ -161,11 +153,7 @@ public final class OnnxGraph {
         return new Value(output);
     }
 
-    /**
-     * Writes the file.
-     *
-     * @throws FlowCutException of type Storage when it cannot be written
-     */
+    /** @throws FlowCutException of type Storage when it cannot be written */
     public void write(Path file) {
         try (OutputStream out = Files.newOutputStream(file)) {
             model().writeTo(out);
@@ -181,7 +169,7 @@ public final class OnnxGraph {
     private static AttributeProto attribute(String name, Object value) {
         AttributeProto.Builder attribute = AttributeProto.newBuilder().setName(name);
         if (value instanceof long[] integers) {
-            attribute.setType(AttributeType.INTS).addAllInts(boxed(integers));
+            attribute.setType(AttributeType.INTS).addAllInts(Longs.asList(integers));
         } else if (value instanceof Float number) {
             attribute.setType(AttributeType.FLOAT).setF(number);
         } else if (value instanceof Integer number) {

@@ -4,6 +4,7 @@ import ai.djl.ndarray.NDArray;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -40,12 +41,8 @@ public final class WeightsFile {
 
     private WeightsFile() {}
 
-    /** Writes arrays of the engine. */
     public static void save(Path file, Map<String, NDArray> arrays) {
-        Map<String, Tensor> copies = new LinkedHashMap<>();
-        arrays.forEach(
-                (name, array) -> copies.put(name, new Tensor(array.getShape().getShape(), array.toFloatArray())));
-        write(file, copies);
+        write(file, Maps.transformValues(arrays, EngineArrays::tensor));
     }
 
     /**
@@ -121,20 +118,11 @@ public final class WeightsFile {
         }
     }
 
-    /**
-     * Writes arrays.
-     *
-     * @throws FlowCutException of type Storage when the file cannot be written
-     */
+    /** @throws FlowCutException of type Storage when the file cannot be written */
     public static void write(Path file, Map<String, Tensor> arrays) {
         Map<String, Part> parts = new LinkedHashMap<>();
         arrays.forEach((name, array) -> parts.put(
-                name,
-                new Part(
-                        "F32",
-                        array.shape(),
-                        (long) Float.BYTES * array.values().length,
-                        () -> bytes(array.values()))));
+                name, new Part("F32", array.shape(), (long) Float.BYTES * array.values().length, array::bytes)));
         writeParts(file, parts);
     }
 
@@ -151,7 +139,7 @@ public final class WeightsFile {
                         .forEach((name, place) -> parts.put(
                                 name,
                                 new Part(place.type(), place.shape(), place.length(), () -> content(shard, place))));
-            } catch (IOException e) {
+            } catch (IOException | UncheckedIOException e) {
                 throw unreadable(shard, e);
             }
         }
@@ -161,7 +149,7 @@ public final class WeightsFile {
     private static byte[] content(Path shard, Place place) {
         try (FileChannel in = open(shard)) {
             return bytes(in, place.from(), place.length()).array();
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw unreadable(shard, e);
         }
     }
@@ -197,12 +185,6 @@ public final class WeightsFile {
         }
     }
 
-    private static byte[] bytes(float[] values) {
-        ByteBuffer buffer = ByteBuffer.allocate(Float.BYTES * values.length).order(ByteOrder.LITTLE_ENDIAN);
-        buffer.asFloatBuffer().put(values);
-        return buffer.array();
-    }
-
     /**
      * Reads all arrays of floats; others, such as counters, are left out.
      *
@@ -211,14 +193,11 @@ public final class WeightsFile {
     public static Map<String, Tensor> read(Path file) {
         try (FileChannel in = open(file)) {
             Map<String, Tensor> arrays = new LinkedHashMap<>();
-            for (Map.Entry<String, Place> place : places(file, in).entrySet()) {
-                if (FLOATS.containsKey(place.getValue().type())) {
-                    arrays.put(
-                            place.getKey(),
-                            new Tensor(
-                                    place.getValue().shape(), place.getValue().read(in)));
+            places(file, in).forEach((name, place) -> {
+                if (FLOATS.containsKey(place.type())) {
+                    arrays.put(name, new Tensor(place.shape(), place.read(in)));
                 }
-            }
+            });
             return arrays;
         } catch (IOException | UncheckedIOException e) {
             throw unreadable(file, e);
@@ -242,25 +221,16 @@ public final class WeightsFile {
         ByteBuffer read(FileChannel in, ByteBuffer buffer) {
             ByteBuffer part = buffer.slice(0, length / Objects.requireNonNull(FLOATS.get(type)) * Float.BYTES)
                     .order(ByteOrder.LITTLE_ENDIAN);
-            if (!type.equals("F32")) {
-                part.asFloatBuffer().put(read(in));
-                return part;
-            }
-            try {
+            if (type.equals("F32")) {
                 return fill(in, from, part);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
             }
+            part.asFloatBuffer().put(read(in));
+            return part;
         }
 
         /** Of floats. */
         float[] read(FileChannel in) {
-            ByteBuffer bytes;
-            try {
-                bytes = WeightsFile.bytes(in, from, length);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            ByteBuffer bytes = bytes(in, from, length);
             if (type.equals("F32")) {
                 float[] values = new float[length / Float.BYTES];
                 bytes.asFloatBuffer().get(values);
@@ -288,17 +258,21 @@ public final class WeightsFile {
         return bits < 0 ? -size : size;
     }
 
-    private static ByteBuffer bytes(FileChannel in, long from, int count) throws IOException {
+    private static ByteBuffer bytes(FileChannel in, long from, int count) {
         return fill(in, from, ByteBuffer.allocate(count).order(ByteOrder.LITTLE_ENDIAN));
     }
 
-    private static ByteBuffer fill(FileChannel in, long from, ByteBuffer buffer) throws IOException {
-        while (buffer.hasRemaining()) {
-            if (in.read(buffer, from + buffer.position()) < 0) {
-                throw new EOFException();
+    private static ByteBuffer fill(FileChannel in, long from, ByteBuffer buffer) {
+        try {
+            while (buffer.hasRemaining()) {
+                if (in.read(buffer, from + buffer.position()) < 0) {
+                    throw new EOFException();
+                }
             }
+            return buffer.flip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return buffer.flip();
     }
 
     private static Map<String, Place> places(Path file, FileChannel in) throws IOException {

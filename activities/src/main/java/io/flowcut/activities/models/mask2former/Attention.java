@@ -32,11 +32,7 @@ final class Attention extends Layer {
         result = part("out", new Dense(channels, channels));
     }
 
-    /**
-     * Attends.
-     *
-     * @param bias (B, Q, S) in FLOAT32, added to the products before the softmax; empty = none
-     */
+    /** @param bias (B, Q, S) in FLOAT32, added to the products before the softmax; empty = none */
     NDArray attend(Pass pass, NDArray query, NDArray key, NDArray value, Optional<NDArray> bias) {
         NDArray q = EngineArrays.scale(split(queries.apply(pass, query)), 1 / Math.sqrt((double) channels / heads));
         NDArray k = split(keys.apply(pass, key));

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * The residual network that allDescriptors at each frame: images (N, 3, H, W) to features at strides 2, 4, 8, 16 and 32. Weights
+ * The residual network that looks at each frame: images (N, 3, H, W) to features at strides 2, 4, 8, 16 and 32. Weights
  * are named as in torchvision. With motion, a second first convolution sees the motion of each frame, and its result is
  * added to that of the first. With the descriptors, what a vision transformer sees is added at stride 4.
  */
@@ -33,8 +33,12 @@ final class Backbone extends Layer {
 
         private static final int WIDENING = 4;
 
-        private final int width;
+        /** Channels of the first layer. */
+        final int width;
+
         private final List<Integer> blocks;
+
+        /** Whether blocks are 1x1, 3x3, 1x1 convolutions instead of two of 3x3. */
         private final boolean bottleneck;
 
         Kind(int width, List<Integer> blocks, boolean bottleneck) {
@@ -46,21 +50,6 @@ final class Backbone extends Layer {
         /** The kind that {@code network.backbone} names. */
         static Kind of(String name) {
             return valueOf(name.toUpperCase(Locale.ROOT));
-        }
-
-        /** Channels of the first layer. */
-        int width() {
-            return width;
-        }
-
-        /** Blocks of a stage, from 0. */
-        int blocks(int stage) {
-            return blocks.get(stage);
-        }
-
-        /** Whether blocks are 1x1, 3x3, 1x1 convolutions instead of two of 3x3. */
-        boolean bottleneck() {
-            return bottleneck;
         }
 
         /** Channels inside the blocks of a stage, from 0. */
@@ -80,7 +69,7 @@ final class Backbone extends Layer {
     private final Optional<Convolution> motion;
     private final Optional<Convolution> descriptors;
     private final Normalization firstNorm;
-    private final List<Stage> stages = new ArrayList<>();
+    private final List<List<Block>> stages = new ArrayList<>();
 
     /**
      * @param frozen whether normalisation is that of given weights and stays; else groups of channels are normalised
@@ -89,18 +78,24 @@ final class Backbone extends Layer {
         IntFunction<Normalization> norm = frozen
                 ? FrozenNormalization::new
                 : channels -> new GroupNormalization(channels, Math.max(1, channels / GROUP_CHANNELS));
-        this.first = part("conv1", new Convolution(3, kind.width(), 7, 2, false));
+        this.first = part("conv1", new Convolution(3, kind.width, 7, 2, false));
         this.motion = motion
-                ? Optional.of(part("motion", new Convolution(ClipInput.MOTION_CHANNELS, kind.width(), 7, 2, false)))
+                ? Optional.of(part("motion", new Convolution(ClipInput.MOTION_CHANNELS, kind.width, 7, 2, false)))
                 : Optional.empty();
         this.descriptors = descriptors
                 ? Optional.of(part("look", new Convolution(PatchDescriptors.CHANNELS, kind.outer(0), 1, 1, false)))
                 : Optional.empty();
-        this.firstNorm = part("bn1", norm.apply(kind.width()));
-        int in = kind.width();
+        this.firstNorm = part("bn1", norm.apply(kind.width));
+        int in = kind.width;
         for (int stage = 0; stage < 4; stage++) {
-            stages.add(part("layer" + (stage + 1), new Stage(kind, stage, in, norm)));
-            in = kind.outer(stage);
+            List<Block> blocks = new ArrayList<>();
+            for (int i = 0; i < kind.blocks.get(stage); i++) {
+                int stride = i == 0 && stage > 0 ? 2 : 1;
+                Block block = new Block(in, kind.inner(stage), kind.outer(stage), stride, kind.bottleneck, norm);
+                blocks.add(part("layer" + (stage + 1) + "." + i, block));
+                in = kind.outer(stage);
+            }
+            stages.add(blocks);
         }
     }
 
@@ -123,8 +118,10 @@ final class Backbone extends Layer {
         List<NDArray> features = new ArrayList<>();
         features.add(value);
         value = Pool.maxPool2d(value, new Shape(3, 3), new Shape(2, 2), new Shape(1, 1), false);
-        for (Stage stage : stages) {
-            value = stage.apply(pass, value);
+        for (List<Block> stage : stages) {
+            for (Block block : stage) {
+                value = block.apply(pass, value);
+            }
             if (descriptors.isPresent() && features.size() == 1) {
                 value = value.add(descriptors
                         .orElseThrow()
@@ -135,33 +132,18 @@ final class Backbone extends Layer {
         return features;
     }
 
-    /** Blocks of one resolution. */
-    private static final class Stage extends Layer {
-        private final List<Block> blocks = new ArrayList<>();
-
-        Stage(Kind kind, int stage, int in, IntFunction<Normalization> norm) {
-            for (int i = 0; i < kind.blocks(stage); i++) {
-                int stride = i == 0 && stage > 0 ? 2 : 1;
-                int from = i == 0 ? in : kind.outer(stage);
-                Block block = new Block(from, kind.inner(stage), kind.outer(stage), stride, kind.bottleneck(), norm);
-                blocks.add(part(Integer.toString(i), block));
-            }
-        }
-
-        NDArray apply(Pass pass, NDArray input) {
-            NDArray value = input;
-            for (Block block : blocks) {
-                value = block.apply(pass, value);
-            }
-            return value;
-        }
-    }
-
     /** Convolutions beside a shortcut (He et al. 2016), named as in torchvision; a bottleneck has its stride in the 3x3. */
     static final class Block extends Layer {
-        private final List<Convolution> convolutions = new ArrayList<>();
-        private final List<Normalization> norms = new ArrayList<>();
-        private final Optional<Downsample> downsample;
+        private final List<ConvNorm> path = new ArrayList<>();
+
+        /** The shortcut where size or channels change. */
+        private final Optional<ConvNorm> downsample;
+
+        private record ConvNorm(Convolution convolution, Normalization norm) {
+            NDArray apply(Pass pass, NDArray input) {
+                return norm.apply(pass, convolution.apply(pass, input));
+            }
+        }
 
         Block(int in, int inner, int out, int stride, boolean bottleneck, IntFunction<Normalization> norm) {
             if (bottleneck) {
@@ -174,39 +156,25 @@ final class Backbone extends Layer {
             }
             downsample = in == out && stride == 1
                     ? Optional.empty()
-                    : Optional.of(part("downsample", new Downsample(in, out, stride, norm)));
+                    : Optional.of(new ConvNorm(
+                            part("downsample.0", new Convolution(in, out, 1, stride, false)),
+                            part("downsample.1", norm.apply(out))));
         }
 
         private void add(Convolution convolution, Normalization norm) {
-            int number = convolutions.size() + 1;
-            convolutions.add(part("conv" + number, convolution));
-            norms.add(part("bn" + number, norm));
+            int number = path.size() + 1;
+            path.add(new ConvNorm(part("conv" + number, convolution), part("bn" + number, norm)));
         }
 
         NDArray apply(Pass pass, NDArray input) {
             NDArray value = input;
-            for (int i = 0; i < convolutions.size(); i++) {
-                value = norms.get(i).apply(pass, convolutions.get(i).apply(pass, value));
-                value = i < convolutions.size() - 1 ? Activation.relu(value) : value;
+            for (int i = 0; i < path.size(); i++) {
+                value = path.get(i).apply(pass, value);
+                value = i < path.size() - 1 ? Activation.relu(value) : value;
             }
             NDArray shortcut =
                     downsample.isPresent() ? downsample.orElseThrow().apply(pass, input) : pass.compute(input);
             return Activation.relu(value.add(shortcut));
-        }
-
-        /** The shortcut where size or channels change. */
-        private static final class Downsample extends Layer {
-            private final Convolution convolution;
-            private final Normalization norm;
-
-            Downsample(int in, int out, int stride, IntFunction<Normalization> norm) {
-                this.convolution = part("0", new Convolution(in, out, 1, stride, false));
-                this.norm = part("1", norm.apply(out));
-            }
-
-            NDArray apply(Pass pass, NDArray input) {
-                return norm.apply(pass, convolution.apply(pass, input));
-            }
         }
     }
 }

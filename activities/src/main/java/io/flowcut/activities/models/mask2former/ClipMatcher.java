@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
  * that repeats a labelled object (DropLoss of Wang et al., "Cut and Learn for Unsupervised Object Detection", CVPR 2023). In a clip
  * that a person marked as complete, it is wrong.
  */
-final class ClipMatcher {
+record ClipMatcher(int points) {
     /** Costs that are not numbers must not stop the assignment; the loss will not be finite either. */
     private static final double WORST = 1e9;
 
@@ -28,12 +28,6 @@ final class ClipMatcher {
     private static final float SURE = 0.5f;
     /** Share of a mask up to which labels do not cover it. */
     private static final float COVERED = 0.1f;
-
-    private final int points;
-
-    ClipMatcher(int points) {
-        this.points = points;
-    }
 
     /**
      * A query that stands for an object.
@@ -51,8 +45,6 @@ final class ClipMatcher {
     record Matches(List<List<Pair>> pairs, BitSet unknown) {}
 
     /**
-     * Matches a batch.
-     *
      * @param predictions without gradient
      * @param masks the masks of the targets in one row of numbers
      */

@@ -91,16 +91,11 @@ final class ClipPredictor implements InstanceModel.Predictor<ClipPredictor.Clip>
                 model.predict(clips.stream().map(Clip::pictures).toList());
         List<List<FrameObject>> masks = new ArrayList<>(clips.size());
         for (int i = 0; i < clips.size(); i++) {
+            List<ClipObject> objects = filter.process(predictions.get(i));
             // The next frame is of another clip, in which these identities mean nothing.
-            masks.add(
-                    ClipModel.inFrame(
-                                    filter.process(predictions.get(i)),
-                                    clips.get(i).frame(),
-                                    model.width(),
-                                    model.height())
-                            .stream()
-                            .map(object -> object.with(null, null, null))
-                            .toList());
+            masks.add(ClipModel.inFrame(objects, clips.get(i).frame(), model.width(), model.height()).stream()
+                    .map(object -> object.with(null, null, null))
+                    .toList());
         }
         return masks;
     }

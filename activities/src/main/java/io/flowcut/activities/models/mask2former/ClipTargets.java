@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.mask2former;
 
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
@@ -40,11 +41,7 @@ record ClipTargets(int frames, int height, int width, int[] instances, BitSet co
 
     /** Objects before those of a clip. */
     int before(int clip) {
-        int before = 0;
-        for (int i = 0; i < clip; i++) {
-            before += instances[i];
-        }
-        return before;
+        return Arrays.stream(instances, 0, clip).sum();
     }
 
     /** Where the mask of an object, counted over all clips, begins in a frame. */

@@ -119,8 +119,6 @@ final class DeformableEncoder extends Layer {
         }
 
         /**
-         * Encodes tokens.
-         *
          * @param tokens (N, S, C) in FLOAT32, all levels one after the other
          * @param places (1, S, C)
          * @param shapes (N, C, h, w) of each level

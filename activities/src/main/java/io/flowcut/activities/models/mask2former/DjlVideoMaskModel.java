@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.mask2former;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.Shape;
@@ -9,7 +11,6 @@ import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
 import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ModelDescription;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,10 +28,7 @@ public final class DjlVideoMaskModel implements VideoMaskModel {
         this.description = description;
         this.manager = manager;
         this.network = network;
-        this.input = new ClipInput(
-                description.network().height(),
-                description.network().width(),
-                description.network().motion());
+        input = new ClipInput(height(), width(), description.network().motion());
     }
 
     /**
@@ -42,24 +40,18 @@ public final class DjlVideoMaskModel implements VideoMaskModel {
     public static DjlVideoMaskModel load(Path folder, Placement placement) {
         ModelDescription description = ModelDescription.read(folder);
         if (description.network().onDinov2()) {
-            throw new FlowCutException(
-                    ErrorType.MISSING_MODEL,
-                    folder + ": no " + ModelDescription.GRAPH + "; copy the whole folder that flowcut train wrote");
+            throw missingModel(
+                    folder, "no " + ModelDescription.GRAPH + "; copy the whole folder that flowcut train wrote");
         }
         if (!Mask2Former.descriptors(description.network()).equals(description.look())) {
-            throw new FlowCutException(
-                    ErrorType.MISSING_MODEL,
-                    folder.resolve(ModelDescription.FILE)
-                            + ": this version of FlowCut computes other patch descriptors than the one that trained the model; train it again");
+            throw missingModel(
+                    folder.resolve(ModelDescription.FILE),
+                    "this version of FlowCut computes other patch descriptors than the one that trained the model; train it again");
         }
         NDManager manager = placement.newManager();
-        return new DjlVideoMaskModel(
-                description,
-                manager,
-                Layer.load(
-                        manager,
-                        folder.resolve(ModelDescription.WEIGHTS),
-                        () -> new VideoMaskNetwork(description.network())));
+        Path weights = folder.resolve(ModelDescription.WEIGHTS);
+        VideoMaskNetwork network = Layer.load(manager, weights, () -> new VideoMaskNetwork(description.network()));
+        return new DjlVideoMaskModel(description, manager, network);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.mask2former;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
@@ -16,8 +18,6 @@ import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
-import io.flowcut.workflows.error.ErrorType;
-import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,17 +26,11 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** VideoMask2Former as an architecture. */
-public final class Mask2Former implements Trainable {
+public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) implements Trainable {
 
     private static final String COLOURS = "RGB / 255, less 0.485 0.456 0.406, divided by 0.229 0.224 0.225";
     private static final String MOTION = "; then the flow to the next frame less the camera's, and its length";
     private static final String LOOK = "; beside them the hidden layer of FlowCut's objectness";
-
-    private final BiFunction<Path, Placement, VideoMaskModel> loader;
-
-    public Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) {
-        this.loader = loader;
-    }
 
     @Override
     public boolean trains(NetworkConfig network) {
@@ -59,7 +53,7 @@ public final class Mask2Former implements Trainable {
         Path folder = name.contains("/") ? Path.of(name) : cache.locate(name);
         Path file = Files.isDirectory(folder) ? folder.resolve(ModelDescription.WEIGHTS) : folder;
         if (!Files.isRegularFile(file)) {
-            throw new FlowCutException(ErrorType.MISSING_MODEL, "network.weights: " + name + ": no file " + file);
+            throw missingModel("network.weights: " + name, "no file " + file);
         }
         return Optional.of(file);
     }
@@ -69,8 +63,7 @@ public final class Mask2Former implements Trainable {
         try {
             return Sha256.of(backbone(weights, cache).orElseThrow());
         } catch (IOException e) {
-            throw new FlowCutException(
-                    ErrorType.MISSING_MODEL, "network.weights: " + weights + ": cannot be read: " + e.getMessage(), e);
+            throw missingModel("network.weights: " + weights, "cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -108,11 +101,9 @@ public final class Mask2Former implements Trainable {
             ModelRuntime runtime,
             ObjectnessNetwork objectness) {
         Network<VideoMaskModel> network = runtime.network(name, engine(), placement -> loader.apply(folder, placement));
-        return network.inspect(one -> new ClipModel(
-                summary,
-                one.height(),
-                one.width(),
-                one.needsDescriptors() ? Optional.of(objectness) : Optional.empty(),
-                network));
+        return network.run("loading", one -> {
+            Optional<ObjectnessNetwork> descriptors = Optional.of(objectness).filter(any -> one.needsDescriptors());
+            return new ClipModel(summary, one.height(), one.width(), descriptors, network);
+        });
     }
 }

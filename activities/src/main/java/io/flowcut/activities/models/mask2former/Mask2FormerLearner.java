@@ -12,6 +12,7 @@ import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.config.TrainingLoopConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,11 +73,8 @@ public final class Mask2FormerLearner implements Learner {
 
     @Override
     public void export(Path folder, long step) {
-        Mask2Former.describe(
-                        config.network(),
-                        config.loop().clipFrames(),
-                        step,
-                        config.loop().seed())
+        TrainingLoopConfig loop = config.loop();
+        Mask2Former.describe(config.network(), loop.clipFrames(), step, loop.seed())
                 .write(folder);
     }
 

@@ -154,8 +154,6 @@ final class MaskDecoder extends Layer {
         }
 
         /**
-         * Applies the layer.
-         *
          * @param queries (B, Q, C) in FLOAT32
          * @param places (1, Q, C): what tells the queries apart, added where they ask
          * @param bias (B, Q, S): very low where a query must not look
@@ -165,8 +163,8 @@ final class MaskDecoder extends Layer {
             NDArray looked = cross.attend(pass, queries.add(places), keys, tokens, Optional.of(bias));
             NDArray value = crossNorm.apply(pass, queries.add(Pass.exact(looked)));
             NDArray placed = value.add(places);
-            NDArray spoken = self.attend(pass, placed, placed, value, Optional.empty());
-            value = selfNorm.apply(pass, value.add(Pass.exact(spoken)));
+            NDArray amongQueries = self.attend(pass, placed, placed, value, Optional.empty());
+            value = selfNorm.apply(pass, value.add(Pass.exact(amongQueries)));
             NDArray changed = narrow.apply(pass, Activation.relu(widen.apply(pass, value)));
             return feedNorm.apply(pass, value.add(Pass.exact(changed)));
         }

@@ -5,9 +5,14 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/** Keeps the queries of a model that are objects: sure enough, large enough, and each object once. */
-final class ObjectFilter {
+/**
+ * Keeps the queries of a model that are objects: sure enough, large enough, and each object once.
+ *
+ * @param minScore score that an object must reach
+ */
+record ObjectFilter(double minScore) {
     /** Two queries whose masks have this IoU are the same object; the surer one stays. */
     private static final double SAME = 0.6;
 
@@ -31,13 +36,6 @@ final class ObjectFilter {
 
     /** Share of the image that a mask must reach in one frame at least. */
     private static final double LEAST_AREA = 0.0005;
-
-    private final double minScore;
-
-    /** @param minScore score that an object must reach */
-    ObjectFilter(double minScore) {
-        this.minScore = minScore;
-    }
 
     /** The objects of a clip, the surest first. */
     List<ClipObject> process(ClipPrediction prediction) {
@@ -83,16 +81,9 @@ final class ObjectFilter {
 
     private static boolean largeEnough(ClipObject object) {
         int frame = object.height() * object.width();
-        for (int first = 0; first < object.logits().length; first += frame) {
-            int inside = 0;
-            for (int i = first; i < first + frame; i++) {
-                inside += object.logits()[i] > 0 ? 1 : 0;
-            }
-            if (inside >= Math.max(1, LEAST_AREA * frame)) {
-                return true;
-            }
-        }
-        return false;
+        BitSet inside = inside(object);
+        return IntStream.iterate(0, first -> first < object.logits().length, first -> first + frame)
+                .anyMatch(first -> inside.get(first, first + frame).cardinality() >= Math.max(1, LEAST_AREA * frame));
     }
 
     /** The pixels of its masks in all frames. */
@@ -126,10 +117,7 @@ final class ObjectFilter {
      * @return those that are sure enough, or parts, which are taken to be as sure; the surest first
      */
     static List<ClipObject> separate(List<ClipObject> objects, double minScore) {
-        List<BitSet> masks = new ArrayList<>(objects.size());
-        for (ClipObject object : objects) {
-            masks.add(inside(object));
-        }
+        List<BitSet> masks = objects.stream().map(ObjectFilter::inside).toList();
         boolean[] joined = new boolean[masks.size()];
         boolean[] part = new boolean[masks.size()];
         for (int i = 0; i < joined.length; i++) {

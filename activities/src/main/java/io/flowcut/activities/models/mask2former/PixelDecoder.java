@@ -46,7 +46,7 @@ final class PixelDecoder extends Layer {
      */
     PixelDecoder(Backbone.Kind kind, int channels, int heads, int encoderLayers, boolean fineMasks) {
         finest = fineMasks
-                ? Optional.of(part("lateral0", new Projection(kind.width(), channels, 1, false)))
+                ? Optional.of(part("lateral0", new Projection(kind.width, channels, 1, false)))
                 : Optional.empty();
         for (int level = 0; level < LEVELS; level++) {
             laterals.add(part("lateral" + (level + 1), new Projection(kind.outer(level), channels, 1, false)));

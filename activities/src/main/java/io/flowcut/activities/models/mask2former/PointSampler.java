@@ -17,8 +17,6 @@ public final class PointSampler {
     private final List<Corner> corners;
 
     /**
-     * Prepares points.
-     *
      * @param x from 0 at the left edge to 1 at the right, FLOAT32, of any shape
      * @param y from 0 at the upper edge to 1 at the lower, of the same shape
      */
@@ -27,24 +25,21 @@ public final class PointSampler {
     }
 
     /**
-     * Samples.
-     *
-     * @param pictures all images in one row of numbers
+     * @param images all images in one row of numbers
      * @param offsets INT64, where in that row the image of a point begins; its shape and that of the points must
      *     broadcast
      * @return the values, of the broadcast shape
      */
-    public NDArray sample(NDArray pictures, NDArray offsets) {
-        NDArray sum = part(pictures, offsets, corners.get(0));
-        for (int i = 1; i < corners.size(); i++) {
-            sum = sum.add(part(pictures, offsets, corners.get(i)));
-        }
-        return sum;
+    public NDArray sample(NDArray images, NDArray offsets) {
+        return corners.stream()
+                .map(corner -> part(images, offsets, corner))
+                .reduce(NDArray::add)
+                .orElseThrow();
     }
 
-    private static NDArray part(NDArray pictures, NDArray offsets, Corner corner) {
+    private static NDArray part(NDArray images, NDArray offsets, Corner corner) {
         NDArray index = corner.index().add(offsets);
-        return pictures.gather(index.flatten(), 0).reshape(index.getShape()).mul(corner.share());
+        return images.gather(index.flatten(), 0).reshape(index.getShape()).mul(corner.share());
     }
 
     /**

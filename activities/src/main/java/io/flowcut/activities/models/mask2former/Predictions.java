@@ -51,7 +51,7 @@ record Predictions(NDArray classes, NDArray masks, Shape shape) {
 
     /** Where the mask of a query in a frame begins. */
     long offset(int layer, int clip, int frame, int query) {
-        long picture = (((long) layer * clips() + clip) * frames() + frame) * queries() + query;
-        return picture * height() * width();
+        long image = (((long) layer * clips() + clip) * frames() + frame) * queries() + query;
+        return image * height() * width();
     }
 }

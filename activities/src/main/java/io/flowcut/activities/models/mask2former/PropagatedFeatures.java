@@ -28,10 +28,10 @@ public final class PropagatedFeatures implements AutoCloseable {
      * The descriptors of a frame from those of an earlier one.
      *
      * @param seen the key frame
-     * @param picture that of the frame, as large
+     * @param image that of the frame, as large
      */
-    public PatchDescriptors moved(PatchDescriptors descriptors, RgbImage seen, RgbImage picture) {
-        FlowField back = flow.estimate(picture, seen);
+    public PatchDescriptors moved(PatchDescriptors descriptors, RgbImage seen, RgbImage image) {
+        FlowField back = flow.estimate(image, seen);
         int rows = descriptors.rows();
         int columns = descriptors.columns();
         float[] shown = new float[descriptors.values().length];
@@ -57,12 +57,9 @@ public final class PropagatedFeatures implements AutoCloseable {
 
     /** Descriptors for a frame of a network's input: (H / 4, W / 4, C) unsigned bytes. */
     public static byte[] scaled(PatchDescriptors descriptors, int width, int height) {
-        return new Resampler(
-                        descriptors.columns(),
-                        descriptors.rows(),
-                        width / ClipFrames.CELL,
-                        height / ClipFrames.CELL,
-                        PatchDescriptors.CHANNELS)
+        int columns = width / ClipFrames.CELL;
+        int rows = height / ClipFrames.CELL;
+        return new Resampler(descriptors.columns(), descriptors.rows(), columns, rows, PatchDescriptors.CHANNELS)
                 .process(descriptors.values());
     }
 

@@ -40,11 +40,7 @@ final class SetLoss {
         this.matcher = new ClipMatcher(points);
     }
 
-    /**
-     * Compares predictions with the truth.
-     *
-     * @param random decides the points
-     */
+    /** @param random decides the points */
     public MaskLoss.Terms of(NetworkOutput output, List<TrainingClip> clips, SplittableRandom random) {
         Predictions predictions = Predictions.of(output);
         ClipTargets targets = ClipTargets.of(clips);

@@ -11,7 +11,6 @@ public interface VideoMaskModel extends AutoCloseable {
     /** Width of its input in pixels, W. */
     int width();
 
-    /** Whether clips need patch descriptors. */
     boolean needsDescriptors();
 
     /**

@@ -20,14 +20,9 @@ public final class VideoMaskNetwork extends Layer {
         Backbone.Kind kind = Backbone.Kind.of(config.backbone());
         boolean pretrained = !config.weights().isEmpty();
         backbone = part("backbone", new Backbone(kind, pretrained, config.motion(), config.look()));
+        int encoderLayers = config.deformable() ? config.encoderLayers() : 0;
         pixels = part(
-                "pixels",
-                new PixelDecoder(
-                        kind,
-                        config.channels(),
-                        config.heads(),
-                        config.deformable() ? config.encoderLayers() : 0,
-                        config.fineMasks()));
+                "pixels", new PixelDecoder(kind, config.channels(), config.heads(), encoderLayers, config.fineMasks()));
         masks = part(
                 "masks",
                 new MaskDecoder(

@@ -105,9 +105,8 @@ public final class ObjectnessNetwork {
         int width = CARD.patch() * columns;
         int height = CARD.patch() * rows;
         // By area also where the frame is enlarged, as in training; ImageTensor would interpolate.
-        List<RgbImage> scaled = frames.stream()
-                .map(frame -> new RgbImage(width, height, PlaneFilter.pixels(frame, width, height)))
-                .toList();
+        List<RgbImage> scaled =
+                frames.stream().map(frame -> frame.resized(width, height)).toList();
         Tensor image = new ImageTensor(CARD.input()).of(scaled, height, width);
         List<Tensor> outputs = network.run(image.toString(), graph -> graph.run(List.of(image)));
         return new Outputs(

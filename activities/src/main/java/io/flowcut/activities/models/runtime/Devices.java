@@ -75,11 +75,7 @@ public final class Devices {
         }
     }
 
-    /**
-     * The device of an engine.
-     *
-     * @throws FlowCutException of type Config when it cannot use the GPU that is asked for
-     */
+    /** @throws FlowCutException of type Config when it cannot use the GPU that is asked for */
     public ComputeDevice of(String engine) {
         return chosen.computeIfAbsent(engine, this::choose);
     }

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.runtime;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
@@ -31,8 +33,7 @@ public final class EngineFailures {
     static FlowCutException ofLoading(String model, String engine, Exception e) {
         return passing(e)
                 .map(type -> new FlowCutException(type, model + ": cannot be loaded: " + reason(e), e))
-                .orElseGet(() -> new FlowCutException(
-                        ErrorType.MISSING_MODEL, model + ": no model that " + engine + " can load: " + reason(e), e));
+                .orElseGet(() -> missingModel(model, "no model that " + engine + " can load: " + reason(e), e));
     }
 
     static FlowCutException ofRunning(String model, String inputs, Exception e) {
@@ -57,13 +58,9 @@ public final class EngineFailures {
     }
 
     private static boolean says(Throwable thrown, List<String> words) {
-        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-            String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-            if (words.stream().anyMatch(message::contains)) {
-                return true;
-            }
-        }
-        return false;
+        return ExceptionUtils.stream(thrown)
+                .map(cause -> String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT))
+                .anyMatch(message -> words.stream().anyMatch(message::contains));
     }
 
     /** The engine's reason in one line. PyTorch says where in the network it failed first, and why last. */

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.runtime;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import ai.djl.engine.Engine;
 import ai.djl.engine.EngineException;
 import ai.djl.engine.StandardCapabilities;
@@ -111,8 +113,7 @@ public final class Engines {
         } catch (EngineException | LinkageError e) {
             throw NativeLibraries.failure("the tokenizer", e);
         } catch (IOException | RuntimeException e) {
-            throw new FlowCutException(
-                    ErrorType.MISSING_MODEL, "tokenizer.json: not a tokenizer: " + e.getMessage(), e);
+            throw missingModel("tokenizer.json", "not a tokenizer: " + e.getMessage(), e);
         }
     }
 

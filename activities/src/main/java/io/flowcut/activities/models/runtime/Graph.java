@@ -16,6 +16,7 @@ import ai.onnx.proto.OnnxMl.ModelProto;
 import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtSession;
 import ai.onnxruntime.platform.Fp16Conversions;
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.layers.Tensor;
@@ -28,6 +29,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -73,7 +75,6 @@ public final class Graph implements TensorNetwork {
                 quantised ? with(session -> session.addConfigEntry("session.x64quantprecision", "1"), source) : source);
     }
 
-    /** Loads a .onnx or .pt file. */
     public static Graph load(Path file, Placement placement) {
         return load(placement, source(file, placement));
     }
@@ -214,12 +215,7 @@ public final class Graph implements TensorNetwork {
             if (array.getDataType() == DataType.FLOAT32 || array.getDataType() == DataType.FLOAT16) {
                 return array.toFloatArray();
             }
-            Number[] numbers = array.toArray();
-            float[] values = new float[numbers.length];
-            for (int i = 0; i < values.length; i++) {
-                values[i] = numbers[i].floatValue();
-            }
-            return values;
+            return Floats.toArray(Arrays.asList(array.toArray()));
         }
     }
 

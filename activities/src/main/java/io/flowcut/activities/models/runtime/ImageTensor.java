@@ -33,21 +33,22 @@ public final class ImageTensor {
     /**
      * A batch of images.
      *
-     * @param pictures at least one
+     * @param images at least one
      * @param height height in pixels that they are resized to
      * @param width width in pixels likewise
      * @return (B, 3, H, W), where H and W are the height and width, rounded up to what the model takes multiples of; the
      *     last row and column are repeated there
      */
-    public Tensor of(List<RgbImage> pictures, int height, int width) {
+    public Tensor of(List<RgbImage> images, int height, int width) {
         int rows = padded(height);
         int columns = padded(width);
-        float[] values = new float[pictures.size() * CHANNELS * rows * columns];
-        for (int i = 0; i < pictures.size(); i++) {
-            byte[] pixels = resized(pictures.get(i), height, width);
+        float[] values = new float[images.size() * CHANNELS * rows * columns];
+        for (int i = 0; i < images.size(); i++) {
+            RgbImage image = images.get(i);
+            byte[] pixels = resized(image.pixels(), image.height(), image.width(), height, width);
             fill(pixels, height, width, values, i * CHANNELS * rows * columns);
         }
-        return new Tensor(new long[] {pictures.size(), CHANNELS, rows, columns}, values);
+        return new Tensor(new long[] {images.size(), CHANNELS, rows, columns}, values);
     }
 
     private int padded(int side) {
@@ -72,19 +73,20 @@ public final class ImageTensor {
         }
     }
 
-    /** Pixels of the resized image: area means where it shrinks, bicubic where it grows. */
-    private static byte[] resized(RgbImage picture, int height, int width) {
-        if (picture.height() == height && picture.width() == width) {
-            return picture.pixels();
+    /** An image of any number of channels at another size: area means where it shrinks, bicubic where it grows. */
+    public static byte[] resized(byte[] source, int rows, int columns, int height, int width) {
+        if (rows == height && columns == width) {
+            return source;
         }
-        boolean shrinks = (long) height * width < (long) picture.height() * picture.width();
-        try (Mat full = new Mat(picture.height(), picture.width(), opencv_core.CV_8UC3);
+        int channels = source.length / (rows * columns);
+        boolean shrinks = (long) height * width < (long) rows * columns;
+        try (Mat full = new Mat(rows, columns, opencv_core.CV_8UC(channels));
                 Mat target = new Mat();
                 Size size = new Size(width, height)) {
-            full.data().put(picture.pixels());
+            full.data().put(source);
             opencv_imgproc.resize(
                     full, target, size, 0, 0, shrinks ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_CUBIC);
-            byte[] pixels = new byte[CHANNELS * height * width];
+            byte[] pixels = new byte[channels * height * width];
             target.data().get(pixels);
             return pixels;
         }

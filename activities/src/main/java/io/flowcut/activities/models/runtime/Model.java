@@ -14,13 +14,11 @@ import java.util.function.Function;
  */
 public final class Model<N extends AutoCloseable> implements AutoCloseable {
     private final ModelFolder folder;
-    private final Network<N> network;
     private final int threads;
     private final Lease<Network<N>> lease;
 
     Model(ModelFolder folder, Lease<Network<N>> lease, int threads) {
         this.folder = folder;
-        network = lease.model();
         this.threads = threads;
         this.lease = lease;
     }
@@ -57,14 +55,14 @@ public final class Model<N extends AutoCloseable> implements AutoCloseable {
      * @param most items at most, on a GPU with memory for more
      */
     public int fitting(long bytesPerItem, int onCpu, int most) {
-        if (network.device().isGpu()) {
-            return network.gpuBatch("items", bytesPerItem, most).size();
+        if (network().device().isGpu()) {
+            return network().gpuBatch("items", bytesPerItem, most).size();
         }
         return folder.engine() == ModelFolder.Engine.WEIGHTS ? Math.max(onCpu, threads) : onCpu;
     }
 
     public Network<N> network() {
-        return network;
+        return lease.model();
     }
 
     /** Whether the engine computes attention without holding all of it. */
@@ -74,7 +72,7 @@ public final class Model<N extends AutoCloseable> implements AutoCloseable {
 
     /** As {@link Network#run}. */
     public <T> T run(String inputs, Function<N, T> work) {
-        return network.run(inputs, work);
+        return network().run(inputs, work);
     }
 
     @Override

@@ -131,7 +131,7 @@ public final class ModelRuntime implements AutoCloseable {
     /** An ONNX file that runs like a shipped network. It is loaded at once, so the file may go. */
     public Network<Graph> network(String name, Path file) {
         Network<Graph> network = graph(name, placement -> Graph.load(file, placement));
-        return network.inspect(loaded -> network);
+        return network.run("loading", loaded -> network);
     }
 
     private Network<Graph> graph(String name, Function<Placement, Graph> loader) {
@@ -195,7 +195,6 @@ public final class ModelRuntime implements AutoCloseable {
         return devices.of(engine);
     }
 
-    /** Unloads all networks. */
     @Override
     public void close() {
         cached.values().forEach(SharedModels::close);

@@ -52,7 +52,6 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
         this.releaseCache = releaseCache;
     }
 
-    /** The device that it runs on. */
     public ComputeDevice device() {
         return placement.get().device();
     }
@@ -62,15 +61,6 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
         ComputeDevice device = device();
         return new BatchSize(
                 what, device.isGpu() ? BatchSize.fitting(device.freeMemory() * 4 / 5, bytesPerItem, most) : 1);
-    }
-
-    /**
-     * Loads it now rather than at first use.
-     *
-     * @return what the function reads from the network in memory
-     */
-    public <T> T inspect(Function<N, T> property) {
-        return run("loading", property);
     }
 
     /**

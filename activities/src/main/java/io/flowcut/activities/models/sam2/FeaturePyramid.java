@@ -23,15 +23,10 @@ final class FeaturePyramid extends Layer {
     /** @param config the part of config.json that is about the encoder of images */
     FeaturePyramid(JsonNode config) {
         JsonNode channels = config.path("backbone_channel_list");
+        int width = config.path("fpn_hidden_size").asInt();
         for (int i = 0; i < channels.size(); i++) {
             // The file has the coarsest first.
-            maps.add(
-                    0,
-                    part(
-                            "convs." + i,
-                            new Pointwise(
-                                    channels.path(i).asInt(),
-                                    config.path("fpn_hidden_size").asInt())));
+            maps.add(0, part("convs." + i, new Pointwise(channels.path(i).asInt(), width)));
         }
         config.path("fpn_top_down_levels").forEach(level -> summed.add(level.asInt()));
     }

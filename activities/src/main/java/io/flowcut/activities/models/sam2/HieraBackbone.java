@@ -18,7 +18,6 @@ import java.util.Set;
  * each at half the height and width of the one before.
  */
 final class HieraBackbone extends Layer {
-    private static final Start NOTHING = Start.constant(0);
 
     private final Parameter patches;
     private final Parameter patchShift;
@@ -34,16 +33,11 @@ final class HieraBackbone extends Layer {
         int patch = config.path("patch_kernel_size").path(0).asInt();
         JsonNode learned = config.path("window_positional_embedding_background_size");
         int window = config.path("window_size_per_stage").path(0).asInt();
-        patches = weight("patch_embed.projection.weight", NOTHING, width, 3, patch, patch);
-        patchShift = weight("patch_embed.projection.bias", NOTHING, width);
-        places = weight(
-                "pos_embed",
-                NOTHING,
-                1,
-                width,
-                learned.path(0).asInt(),
-                learned.path(1).asInt());
-        placesInWindow = weight("pos_embed_window", NOTHING, 1, width, window, window);
+        patches = pretrained("patch_embed.projection.weight", width, 3, patch, patch);
+        patchShift = pretrained("patch_embed.projection.bias", width);
+        places = pretrained(
+                "pos_embed", 1, width, learned.path(0).asInt(), learned.path(1).asInt());
+        placesInWindow = pretrained("pos_embed_window", 1, width, window, window);
         stride = shape(config.path("patch_stride"));
         padding = shape(config.path("patch_padding"));
         addBlocks(config);
@@ -57,6 +51,8 @@ final class HieraBackbone extends Layer {
         Set<Integer> overAll = new HashSet<>();
         config.path("global_attention_blocks").forEach(block -> overAll.add(block.asInt()));
         int halvings = config.path("num_query_pool_stages").asInt();
+        double widening = config.path("mlp_ratio").asDouble();
+        double epsilon = config.path("layer_norm_eps").asDouble();
         int number = 0;
         int in = config.path("embed_dim_per_stage").path(0).asInt();
         for (int stage = 0; stage < config.path("blocks_per_stage").size(); stage++) {
@@ -71,12 +67,7 @@ final class HieraBackbone extends Layer {
                         .asInt();
                 HieraBlock.Form form = new HieraBlock.Form(
                         in, out, heads, overAll.contains(number) ? 0 : window, first && stage <= halvings);
-                blocks.add(part(
-                        "blocks." + number,
-                        new HieraBlock(
-                                form,
-                                config.path("mlp_ratio").asDouble(),
-                                config.path("layer_norm_eps").asDouble())));
+                blocks.add(part("blocks." + number, new HieraBlock(form, widening, epsilon)));
                 in = out;
                 number++;
             }
@@ -87,11 +78,11 @@ final class HieraBackbone extends Layer {
     /**
      * The features after each stage, the finest first: (H, W, C).
      *
-     * @param picture (1, 3, H, W), normalised
+     * @param image (1, 3, H, W), normalised
      */
-    List<NDArray> process(Pass pass, NDArray picture) {
+    List<NDArray> process(Pass pass, NDArray image) {
         List<NDArray> levels = new ArrayList<>();
-        NDArray x = pass.apart(picture, this::embed);
+        NDArray x = pass.apart(image, this::embed);
         for (List<HieraBlock> stage : stages) {
             for (HieraBlock block : stage) {
                 x = pass.apart(x, block::apply);
@@ -101,9 +92,8 @@ final class HieraBackbone extends Layer {
         return levels;
     }
 
-    private NDArray embed(Pass pass, NDArray picture) {
-        NDArray seen = Conv2d.conv2d(
-                        picture, pass.weight(patches), pass.weight(patchShift), stride, padding, new Shape(1, 1), 1)
+    private NDArray embed(Pass pass, NDArray image) {
+        NDArray seen = Conv2d.conv2d(image, pass.weight(patches), pass.weight(patchShift), stride, padding)
                 .singletonOrThrow()
                 .squeeze(0);
         long height = seen.getShape().get(1);
@@ -114,17 +104,7 @@ final class HieraBackbone extends Layer {
     /** Where a token lies in the image, and where in its window: (height, width, C). */
     private NDArray places(Pass pass, long height, long width) {
         NDArray learned = pass.exact(places).squeeze(0).transpose(1, 2, 0);
-        long channels = learned.getShape().get(2);
-        long across = learned.getShape().get(1);
-        NDArray rows = CubicCurve.PLAIN
-                .along(pass, height, learned.reshape(learned.getShape().get(0), across * channels))
-                .reshape(height, across, channels)
-                .swapAxes(0, 1)
-                .reshape(across, height * channels);
-        NDArray all = CubicCurve.PLAIN
-                .along(pass, width, rows)
-                .reshape(width, height, channels)
-                .swapAxes(0, 1);
+        NDArray all = CubicCurve.PLAIN.resize(pass, learned, height, width);
         NDArray window = pass.exact(placesInWindow).squeeze(0).transpose(1, 2, 0);
         long side = window.getShape().get(0);
         // What comes first says how the sum lies in memory.

@@ -60,12 +60,12 @@ final class HieraBlock extends Layer {
         long count = rows.getShape().get(0);
         for (long i = 0; i < count; i += TOGETHER) {
             NDArray some = rows.get(i + ":" + Math.min(count, i + TOGETHER));
-            some.addi(pass.apart(some, this::think));
+            some.addi(pass.apart(some, this::feedForward));
         }
         return rows.reshape(shape);
     }
 
-    private NDArray think(Pass pass, NDArray x) {
+    private NDArray feedForward(Pass pass, NDArray x) {
         return narrowing.applyToMany(pass, Activation.gelu(widening.applyToMany(pass, between.apply(pass, x))));
     }
 
@@ -82,8 +82,8 @@ final class HieraBlock extends Layer {
                 windows(queries, asking),
                 windows(all.get(":, :, " + out + ":" + 2 * out), window),
                 windows(all.get(":, :, " + 2 * out + ":"), window));
-        NDArray picture = picture(seen, queries.getShape(), asking);
-        NDArray real = form.halves ? cut(picture, height / 2, width / 2) : cut(picture, height, width);
+        NDArray image = image(seen, queries.getShape(), asking);
+        NDArray real = form.halves ? cut(image, height / 2, width / 2) : cut(image, height, width);
         return mixed.applyToMany(pass, real);
     }
 
@@ -123,7 +123,7 @@ final class HieraBlock extends Layer {
     }
 
     /** Back to (H, W, C). */
-    private NDArray picture(NDArray windows, Shape shape, long window) {
+    private NDArray image(NDArray windows, Shape shape, long window) {
         long down = shape.get(0) / window;
         long across = shape.get(1) / window;
         return windows.reshape(down, across, form.heads, window, window, form.out / form.heads)

@@ -13,33 +13,30 @@ import io.flowcut.activities.models.layers.Pass;
  * itself is never mapped.
  */
 final class ImageAttention extends Layer {
-    private static final Start NOTHING = Start.constant(0);
 
-    private final Parameter queries;
-    private final Parameter queryShift;
-    private final Parameter keys;
-    private final Parameter keyShift;
-    private final Parameter values;
-    private final Parameter valueShift;
-    private final Parameter mixed;
-    private final Parameter mixedShift;
+    private final Projection queries;
+    private final Projection keys;
+    private final Projection values;
+    private final Projection output;
     private final int width;
     private final int heads;
     private final int each;
+
+    private record Projection(Parameter weight, Parameter bias) {}
 
     /** @param inner channels of all heads together */
     ImageAttention(int width, int inner, int heads) {
         this.width = width;
         this.heads = heads;
         each = inner / heads;
-        queries = weight("q_proj.weight", NOTHING, inner, width);
-        queryShift = weight("q_proj.bias", NOTHING, inner);
-        keys = weight("k_proj.weight", NOTHING, inner, width);
-        keyShift = weight("k_proj.bias", NOTHING, inner);
-        values = weight("v_proj.weight", NOTHING, inner, width);
-        valueShift = weight("v_proj.bias", NOTHING, inner);
-        mixed = weight("o_proj.weight", NOTHING, width, inner);
-        mixedShift = weight("o_proj.bias", NOTHING, width);
+        queries = projection("q_proj", width, inner);
+        keys = projection("k_proj", width, inner);
+        values = projection("v_proj", width, inner);
+        output = projection("o_proj", inner, width);
+    }
+
+    private Projection projection(String name, int in, int out) {
+        return new Projection(pretrained(name + ".weight", out, in), pretrained(name + ".bias", out));
     }
 
     /**
@@ -47,16 +44,16 @@ final class ImageAttention extends Layer {
      *
      * @param tokens (N, T, C)
      * @param placed (N, P, C), or (1, P, C) when all prompts look at the same: the image with its places
-     * @param picture the same without places
+     * @param image the same without places
      * @return (N, T, C)
      */
-    NDArray look(Pass pass, NDArray tokens, NDArray placed, NDArray picture) {
-        NDArray asked = heads(pass, tokens, queries, queryShift);
+    NDArray look(Pass pass, NDArray tokens, NDArray placed, NDArray image) {
+        NDArray asked = heads(pass, tokens, queries);
         // What the keys' shift adds is the same for all of the image, so it changes nothing.
         NDArray shares = compare(asked.matMul(split(pass, keys)), placed).softmax(3);
-        NDArray seen = meet(shares, picture);
-        NDArray mapped = seen.matMul(split(pass, values).swapAxes(1, 2)).add(shift(pass, valueShift));
-        return mapped.matMul(outward(pass)).sum(new int[] {1}).add(pass.exact(mixedShift));
+        NDArray seen = meet(shares, image);
+        NDArray mapped = seen.matMul(split(pass, values).swapAxes(1, 2)).add(shift(pass, values));
+        return mapped.matMul(outward(pass)).sum(new int[] {1}).add(pass.exact(output.bias));
     }
 
     /**
@@ -68,19 +65,18 @@ final class ImageAttention extends Layer {
      * @return (N, P, C)
      */
     NDArray spread(Pass pass, NDArray tokens, NDArray plain, NDArray placed) {
-        NDArray offered = heads(pass, tokens, keys, keyShift);
-        NDArray always =
-                EngineArrays.scale(offered.matMul(shift(pass, queryShift).swapAxes(1, 2)), factor());
+        NDArray offered = heads(pass, tokens, keys);
+        NDArray always = EngineArrays.scale(offered.matMul(shift(pass, queries).swapAxes(1, 2)), factor());
         NDArray shares = compare(offered.matMul(split(pass, queries)), placed)
                 .add(always)
                 .softmax(2);
-        NDArray given = heads(pass, plain, values, valueShift).matMul(outward(pass));
+        NDArray given = heads(pass, plain, values).matMul(outward(pass));
         Shape shape = shares.getShape();
         long rows = shape.get(1) * shape.get(2);
         return shares.reshape(shape.get(0), rows, shape.get(3))
                 .swapAxes(1, 2)
                 .matMul(given.reshape(shape.get(0), rows, width))
-                .add(pass.exact(mixedShift));
+                .add(pass.exact(output.bias));
     }
 
     private double factor() {
@@ -88,39 +84,39 @@ final class ImageAttention extends Layer {
     }
 
     /** (heads, C / heads, width): what each head does. */
-    private NDArray split(Pass pass, Parameter map) {
-        return pass.exact(map).reshape(heads, each, width);
+    private NDArray split(Pass pass, Projection map) {
+        return pass.exact(map.weight).reshape(heads, each, width);
     }
 
-    private NDArray shift(Pass pass, Parameter shift) {
-        return pass.exact(shift).reshape(heads, 1, each);
+    private NDArray shift(Pass pass, Projection map) {
+        return pass.exact(map.bias).reshape(heads, 1, each);
     }
 
     /** (heads, C / heads, width): the way back to all channels. */
     private NDArray outward(Pass pass) {
-        return pass.exact(mixed).reshape(width, heads, each).transpose(1, 2, 0);
+        return pass.exact(output.weight).reshape(width, heads, each).transpose(1, 2, 0);
     }
 
     /** (N, T, width) to (N, heads, T, C / heads). */
-    private NDArray heads(Pass pass, NDArray tokens, Parameter map, Parameter shift) {
-        return tokens.expandDims(1).matMul(split(pass, map).swapAxes(1, 2)).add(shift(pass, shift));
+    private NDArray heads(Pass pass, NDArray tokens, Projection map) {
+        return tokens.expandDims(1).matMul(split(pass, map).swapAxes(1, 2)).add(shift(pass, map));
     }
 
     /** (N, heads, T, C) and (N or 1, P, C) to (N, heads, T, P). */
-    private NDArray compare(NDArray tokens, NDArray picture) {
+    private NDArray compare(NDArray tokens, NDArray image) {
         Shape shape = tokens.getShape();
-        long pictures = picture.getShape().get(0);
+        long images = image.getShape().get(0);
         return EngineArrays.scale(tokens, factor())
-                .reshape(pictures, -1, width)
-                .matMul(picture.swapAxes(1, 2))
+                .reshape(images, -1, width)
+                .matMul(image.swapAxes(1, 2))
                 .reshape(shape.get(0), shape.get(1), shape.get(2), -1);
     }
 
     /** (N, heads, T, P) and (N or 1, P, C) to (N, heads, T, C). */
-    private NDArray meet(NDArray shares, NDArray picture) {
+    private NDArray meet(NDArray shares, NDArray image) {
         Shape shape = shares.getShape();
-        return shares.reshape(picture.getShape().get(0), -1, shape.get(3))
-                .matMul(picture)
+        return shares.reshape(image.getShape().get(0), -1, shape.get(3))
+                .matMul(image)
                 .reshape(shape.get(0), shape.get(1), shape.get(2), width);
     }
 }

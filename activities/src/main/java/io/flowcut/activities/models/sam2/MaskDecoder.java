@@ -20,7 +20,6 @@ import java.util.List;
  * Segment Anything in Images and Videos, 2024).
  */
 final class MaskDecoder extends Layer {
-    private static final Start NOTHING = Start.constant(0);
     private static final double EPSILON = 1e-6;
     /** Before the tokens of the masks come those of the object and of the scores. */
     private static final int BEFORE_MASKS = 2;
@@ -36,7 +35,7 @@ final class MaskDecoder extends Layer {
     private final LayerNormalization normal;
     private final Parameter toFine;
     private final Parameter toFineShift;
-    private final List<Perceptron> pens = new ArrayList<>();
+    private final List<Perceptron> hypernetworks = new ArrayList<>();
     private final Perceptron scores;
     private final Perceptron objectScore;
 
@@ -54,27 +53,23 @@ final class MaskDecoder extends Layer {
     MaskDecoder(JsonNode config) {
         int width = config.path("hidden_size").asInt();
         int count = 1 + config.path("num_multimask_outputs").asInt();
-        object = weight("obj_score_token.weight", NOTHING, 1, width);
-        score = weight("iou_token.weight", NOTHING, 1, width);
-        masks = weight("mask_tokens.weight", NOTHING, count, width);
+        object = pretrained("obj_score_token.weight", 1, width);
+        score = pretrained("iou_token.weight", 1, width);
+        masks = pretrained("mask_tokens.weight", count, width);
         transformer = part("transformer", new TwoWayTransformer(config));
         middle = part("conv_s1", new Pointwise(width, width / 4));
         fine = part("conv_s0", new Pointwise(width, width / 8));
-        toMiddle = weight("upscale_conv1.weight", NOTHING, width, width / 4, 2, 2);
-        toMiddleShift = weight("upscale_conv1.bias", NOTHING, width / 4);
+        toMiddle = pretrained("upscale_conv1.weight", width, width / 4, 2, 2);
+        toMiddleShift = pretrained("upscale_conv1.bias", width / 4);
         normal = part("upscale_layer_norm", new LayerNormalization(width / 4, EPSILON));
-        toFine = weight("upscale_conv2.weight", NOTHING, width / 4, width / 8, 2, 2);
-        toFineShift = weight("upscale_conv2.bias", NOTHING, width / 8);
+        toFine = pretrained("upscale_conv2.weight", width / 4, width / 8, 2, 2);
+        toFineShift = pretrained("upscale_conv2.bias", width / 8);
         for (int i = 0; i < count; i++) {
-            pens.add(part("output_hypernetworks_mlps." + i, new Perceptron(width, width, width / 8, 3)));
+            hypernetworks.add(part("output_hypernetworks_mlps." + i, new Perceptron(width, width, width / 8, 3)));
         }
-        scores = part(
-                "iou_prediction_head",
-                new Perceptron(
-                        width,
-                        config.path("iou_head_hidden_dim").asInt(),
-                        count,
-                        config.path("iou_head_depth").asInt()));
+        int hidden = config.path("iou_head_hidden_dim").asInt();
+        int depth = config.path("iou_head_depth").asInt();
+        scores = part("iou_prediction_head", new Perceptron(width, hidden, count, depth));
         objectScore = part("pred_obj_score_head", new Perceptron(width, width, 1, 3));
     }
 
@@ -89,28 +84,26 @@ final class MaskDecoder extends Layer {
     }
 
     /**
-     * Draws the masks of prompts.
-     *
      * @param places (P, C), where each token of the image lies
      * @param prompts their tokens (N, T, C)
      * @param known what their masks add to the image, (N, P, C) or (1, 1, C)
      * @param single the one mask for prompts that leave nothing open, instead of the three for those that do
      */
-    Drawn process(Pass pass, Features picture, NDArray places, NDArray prompts, NDArray known, boolean single) {
+    Drawn process(Pass pass, Features image, NDArray places, NDArray prompts, NDArray known, boolean single) {
         int first = single ? 0 : 1;
-        int end = single ? 1 : pens.size();
+        int end = single ? 1 : hypernetworks.size();
         long count = prompts.getShape().get(0);
         NDArray own = NDArrays.concat(new NDList(pass.exact(object), pass.exact(score), pass.exact(masks)));
         long length = own.getShape().get(0);
         NDArray tokens = own.expandDims(0)
                 .broadcast(count, length, own.getShape().get(1))
                 .concat(prompts, 1);
-        Both both = transformer.process(pass, new Both(tokens, known.add(picture.coarse())), places);
+        Both both = transformer.process(pass, new Both(tokens, known.add(image.coarse())), places);
         NDList drawn = new NDList();
         for (int i = first; i < end; i++) {
-            drawn.add(pens.get(i).apply(pass, token(both, BEFORE_MASKS + i)));
+            drawn.add(hypernetworks.get(i).apply(pass, token(both, BEFORE_MASKS + i)));
         }
-        NDArray pixels = pass.apart(both.picture(), (part, x) -> refine(part, x, picture));
+        NDArray pixels = pass.apart(both.image(), (part, x) -> refine(part, x, image));
         return new Drawn(
                 NDArrays.stack(drawn, 1).matMul(pixels.swapAxes(1, 2)),
                 Activation.sigmoid(scores.apply(pass, token(both, 1))).get(":, {}:{}", first, end),
@@ -123,10 +116,10 @@ final class MaskDecoder extends Layer {
     }
 
     /** (N, tokens, C) to (N, 16 * tokens, C / 8). */
-    private NDArray refine(Pass pass, NDArray coarse, Features picture) {
-        NDArray x = unfold(pass, coarse, toMiddle, toMiddleShift).addi(picture.middle());
+    private NDArray refine(Pass pass, NDArray coarse, Features image) {
+        NDArray x = unfold(pass, coarse, toMiddle, toMiddleShift).addi(image.middle());
         x = Activation.gelu(normal.apply(pass, x));
-        return Activation.gelu(unfold(pass, x, toFine, toFineShift).addi(picture.fine()));
+        return Activation.gelu(unfold(pass, x, toFine, toFineShift).addi(image.fine()));
     }
 
     /** A transposed convolution that makes four pixels of one: (N, pixels, in) to (N, 4 * pixels, out). */

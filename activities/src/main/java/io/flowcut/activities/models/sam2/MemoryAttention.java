@@ -28,7 +28,7 @@ final class MemoryAttention extends Layer {
      *
      * @param keys the values, and when and where each was seen
      */
-    record Remembered(NDArray keys, NDArray values, int pictures) {}
+    record Remembered(NDArray keys, NDArray values, int images) {}
 
     /** Turns each pair of channels by an angle. All first ones come out before all second ones, which changes no product of two. */
     private record Turn(NDArray cos, NDArray sin) {
@@ -96,10 +96,8 @@ final class MemoryAttention extends Layer {
             beforeOwn = part("layer_norm1", new LayerNormalization(width));
             own = part("self_attn", new Head(width, width));
             beforeOthers = part("layer_norm2", new LayerNormalization(width));
-            others = part(
-                    "cross_attn_image",
-                    new Head(
-                            width, config.path("memory_encoder_output_channels").asInt()));
+            int remembered = config.path("memory_encoder_output_channels").asInt();
+            others = part("cross_attn_image", new Head(width, remembered));
             beforeWidening = part("layer_norm3", new LayerNormalization(width));
             widening = part("linear1", new Dense(width, hidden));
             narrowing = part("linear2", new Dense(hidden, width));
@@ -117,16 +115,16 @@ final class MemoryAttention extends Layer {
     }
 
     /** The coarse image, with the object marked in it. */
-    NDArray process(Pass pass, Features picture, Remembered memory) {
-        NDArray angles = SineEncoding.turns(pass, picture.side(), width);
-        NDArray placed = angles.tile(new long[] {memory.pictures(), 1});
+    NDArray process(Pass pass, Features image, Remembered memory) {
+        NDArray angles = SineEncoding.turns(pass, image.side(), width);
+        NDArray placed = angles.tile(new long[] {memory.images(), 1});
         long unplaced = memory.keys().getShape().get(0) - placed.getShape().get(0);
         Turn turn = Turn.by(angles);
         Seen seen = new Seen(
                 memory.keys(),
                 memory.values(),
                 Turn.by(placed.concat(pass.manager().zeros(new Shape(unplaced, width / 2)))));
-        NDArray x = picture.coarse().add(EngineArrays.scale(SineEncoding.places(pass, picture.side(), width), PLACES));
+        NDArray x = image.coarse().add(EngineArrays.scale(SineEncoding.places(pass, image.side(), width), PLACES));
         for (Block block : blocks) {
             x = pass.apart(x, (part, tokens) -> block.apply(part, tokens, turn, seen));
         }

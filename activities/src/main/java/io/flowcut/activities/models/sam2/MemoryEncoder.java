@@ -7,7 +7,6 @@ import ai.djl.nn.Parameter;
 import ai.djl.nn.convolutional.Conv2d;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Layer;
-import io.flowcut.activities.models.layers.Layer.Start;
 import io.flowcut.activities.models.layers.Layers.Convolution;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
@@ -17,12 +16,11 @@ import java.util.List;
 
 /** Joins an image and the mask of an object in it to the tokens of a {@link Memory} (Ravi et al. 2024). */
 final class MemoryEncoder extends Layer {
-    private static final Start NOTHING = Start.constant(0);
     private static final double EPSILON = 1e-6;
 
     private final List<Halving> halvings = new ArrayList<>();
     private final Pointwise ofMask;
-    private final Pointwise ofPicture;
+    private final Pointwise ofImage;
     private final List<Mixing> mixings = new ArrayList<>();
     private final Pointwise projection;
     private final double scale;
@@ -36,14 +34,12 @@ final class MemoryEncoder extends Layer {
             halvings.add(part("mask_downsampler.layers." + halvings.size(), new Halving(channels)));
         }
         ofMask = part("mask_downsampler.final_conv", new Pointwise(channels, width));
-        ofPicture = part("feature_projection", new Pointwise(width, width));
+        ofImage = part("feature_projection", new Pointwise(width, width));
         for (int i = 0; i < config.path("memory_fuser_num_layers").asInt(); i++) {
             mixings.add(part("memory_fuser.layers." + i, new Mixing(width, config)));
         }
-        projection = part(
-                "projection",
-                new Pointwise(
-                        width, config.path("memory_encoder_output_channels").asInt()));
+        int remembered = config.path("memory_encoder_output_channels").asInt();
+        projection = part("projection", new Pointwise(width, remembered));
         scale = config.path("sigmoid_scale_for_mem_enc").asDouble();
         shift = config.path("sigmoid_bias_for_mem_enc").asDouble();
     }
@@ -80,12 +76,12 @@ final class MemoryEncoder extends Layer {
         Mixing(int width, JsonNode config) {
             int side = config.path("memory_fuser_kernel_size").asInt();
             int hidden = config.path("memory_fuser_intermediate_dim").asInt();
-            kernel = weight("depthwise_conv.weight", NOTHING, width, 1, side, side);
-            bias = weight("depthwise_conv.bias", NOTHING, width);
+            kernel = pretrained("depthwise_conv.weight", width, 1, side, side);
+            bias = pretrained("depthwise_conv.bias", width);
             normal = part("layer_norm", new LayerNormalization(width, EPSILON));
             widening = part("pointwise_conv1", new Dense(width, hidden));
             narrowing = part("pointwise_conv2", new Dense(hidden, width));
-            scale = weight("scale", NOTHING, width);
+            scale = pretrained("scale", width);
             padding = new Shape(side / 2, side / 2);
             this.width = width;
         }
@@ -101,21 +97,19 @@ final class MemoryEncoder extends Layer {
     }
 
     /**
-     * Makes the tokens.
-     *
-     * @param picture (tokens, C)
+     * @param image (tokens, C)
      * @param mask (1, H, W, 1) at the size of the image, from 0 to 1
      */
-    NDArray process(Pass pass, NDArray picture, NDArray mask) {
+    NDArray process(Pass pass, NDArray image, NDArray mask) {
         NDArray x = mask.mul((float) scale).add((float) shift);
         for (Halving halving : halvings) {
             x = pass.apart(x, halving::apply);
         }
         x = ofMask.apply(pass, x);
-        x = x.add(ofPicture.apply(pass, picture).reshape(x.getShape()));
+        x = x.add(ofImage.apply(pass, image).reshape(x.getShape()));
         for (Mixing mixing : mixings) {
             x = pass.apart(x, mixing::apply);
         }
-        return projection.apply(pass, x).reshape(picture.getShape().get(0), -1);
+        return projection.apply(pass, x).reshape(image.getShape().get(0), -1);
     }
 }

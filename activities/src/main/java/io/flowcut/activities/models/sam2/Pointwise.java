@@ -14,8 +14,8 @@ final class Pointwise extends Layer {
     private final int out;
 
     Pointwise(int in, int out) {
-        weight = weight("weight", Start.constant(0), out, in, 1, 1);
-        bias = weight("bias", Start.constant(0), out);
+        weight = pretrained("weight", out, in, 1, 1);
+        bias = pretrained("bias", out);
         this.in = in;
         this.out = out;
     }

@@ -11,12 +11,10 @@ final class PositionEncoding extends Layer {
     private final Parameter waves;
 
     PositionEncoding(int channels) {
-        waves = weight("positional_embedding", Start.constant(0), 2, channels / 2);
+        waves = pretrained("positional_embedding", 2, channels / 2);
     }
 
     /**
-     * Encodes points.
-     *
      * @param points x and y of each, from 0 to 1 over the image
      * @return (points, channels)
      */

@@ -8,7 +8,6 @@ import io.flowcut.activities.models.layers.Pass;
 
 /** Makes tokens of points and boxes (Kirillov et al., Segment Anything, 2023). */
 final class PromptEncoder extends Layer {
-    private static final Start NOTHING = Start.constant(0);
 
     private final PositionEncoding places;
     private final Parameter kinds;
@@ -21,18 +20,13 @@ final class PromptEncoder extends Layer {
     PromptEncoder(JsonNode config) {
         width = config.path("hidden_size").asInt();
         places = part("shared_embedding", new PositionEncoding(width));
-        kinds = weight(
-                "point_embed.weight",
-                NOTHING,
-                config.path("num_point_embeddings").asInt(),
-                width);
-        noPoint = weight("not_a_point_embed.weight", NOTHING, 1, width);
-        noMask = weight("no_mask_embed.weight", NOTHING, 1, width);
+        kinds = pretrained(
+                "point_embed.weight", config.path("num_point_embeddings").asInt(), width);
+        noPoint = pretrained("not_a_point_embed.weight", 1, width);
+        noMask = pretrained("no_mask_embed.weight", 1, width);
     }
 
     /**
-     * The tokens of a prompt.
-     *
      * @param side height and width of the image
      * @return (1, tokens, channels)
      */

@@ -41,8 +41,6 @@ public final class Sam implements AutoCloseable {
     private final Function<NDManager, Pass> passes;
 
     /**
-     * Loads a network.
-     *
      * @param manager of the device that it shall run on; closed with it
      * @param weights model.safetensors, with config.json beside it
      * @param passes says in which precision it computes
@@ -82,15 +80,14 @@ public final class Sam implements AutoCloseable {
     /**
      * Looks at an image, which takes far longer than to draw masks in it.
      *
-     * @param picture (1, 3, S, S) with a multiple of 32 for S, less the mean and divided by the deviation of ImageNet
+     * @param image (1, 3, S, S) with a multiple of 32 for S, less the mean and divided by the deviation of ImageNet
      */
-    public ImageEmbedding see(Tensor picture) {
-        int length = picture.length(picture.shape().length - 1);
-        if (length % (2 * SamNetwork.TOKEN) != 0
-                || !Arrays.equals(picture.shape(), new long[] {1, 3, length, length})) {
-            throw new IllegalArgumentException("an image of the shape " + picture);
+    public ImageEmbedding see(Tensor image) {
+        int length = image.length(image.shape().length - 1);
+        if (length % (2 * SamNetwork.TOKEN) != 0 || !Arrays.equals(image.shape(), new long[] {1, 3, length, length})) {
+            throw new IllegalArgumentException("an image of the shape " + image);
         }
-        return compute(pass -> new ImageEmbedding(network.see(pass, pass.constant(picture))));
+        return compute(pass -> new ImageEmbedding(network.see(pass, pass.constant(image))));
     }
 
     /** What a prompt may mean in an image. */
@@ -111,10 +108,10 @@ public final class Sam implements AutoCloseable {
             BatchSize batch,
             BiFunction<I, Proposal, T> keep) {
         return compute(whole -> {
-            ImageEmbedding.Features picture = network.unknown(whole, seen.in(whole));
+            ImageEmbedding.Features image = network.unknown(whole, seen.in(whole));
             return batch.run(items, slice -> {
                 List<Prompt> asked = slice.stream().map(prompts).toList();
-                List<Proposal> objects = compute(pass -> network.draw(pass, picture, asked, true));
+                List<Proposal> objects = compute(pass -> network.draw(pass, image, asked, true));
                 return Streams.zip(slice.stream(), objects.stream(), keep).toList();
             });
         });

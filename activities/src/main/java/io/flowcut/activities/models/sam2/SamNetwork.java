@@ -45,7 +45,7 @@ final class SamNetwork extends Layer {
         int width = vision.path("fpn_hidden_size").asInt();
         backbone = part("vision_encoder.backbone", new HieraBackbone(vision.path("backbone_config")));
         pyramid = part("vision_encoder.neck", new FeaturePyramid(vision));
-        noMemory = weight("no_memory_embedding", Start.constant(0), 1, 1, width);
+        noMemory = pretrained("no_memory_embedding", 1, 1, width);
         places = part("shared_image_embedding", new PositionEncoding(width));
         prompts = part("prompt_encoder", new PromptEncoder(config.path("prompt_encoder_config")));
         decoder = part("mask_decoder", new MaskDecoder(config.path("mask_decoder_config")));
@@ -53,20 +53,15 @@ final class SamNetwork extends Layer {
         memories = part("memory_encoder", new MemoryEncoder(config));
         attention = part("memory_attention", new MemoryAttention(config));
         pointers = part("object_pointer_proj", new Perceptron(width, width, width, 3));
-        ages = weight(
-                "memory_temporal_positional_encoding",
-                Start.constant(0),
-                config.path("num_maskmem").asInt(),
-                1,
-                1,
-                remembered);
+        int count = config.path("num_maskmem").asInt();
+        ages = pretrained("memory_temporal_positional_encoding", count, 1, 1, remembered);
         pointerAges = part("temporal_positional_encoding_projection_layer", new Dense(width, remembered));
         oldestPointer = config.path("max_object_pointers_in_encoder").asInt() - 1;
     }
 
-    /** @param picture (1, 3, H, W), normalised */
-    Features see(Pass pass, NDArray picture) {
-        List<NDArray> levels = backbone.process(pass, picture);
+    /** @param image (1, 3, H, W), normalised */
+    Features see(Pass pass, NDArray image) {
+        List<NDArray> levels = backbone.process(pass, image);
         NDArray coarse = pyramid.level(pass, levels, 2);
         int side = Math.toIntExact(coarse.getShape().get(0));
         NDArray fine = pyramid.level(pass, levels, 0, decoder.fine()).expandDims(0);
@@ -77,16 +72,16 @@ final class SamNetwork extends Layer {
     }
 
     /** An image of which nothing is known before it is prompted. */
-    Features unknown(Pass pass, Features picture) {
-        return picture.withCoarse(picture.coarse().add(pass.exact(noMemory).squeeze(0)));
+    Features unknown(Pass pass, Features image) {
+        return image.withCoarse(image.coarse().add(pass.exact(noMemory).squeeze(0)));
     }
 
     /** An image in which an object is looked for; see {@link Sam#follow}. */
-    Features knowing(Pass pass, Features picture, Memory shown, List<Memory> recent) {
+    Features knowing(Pass pass, Features image, Memory shown, List<Memory> recent) {
         NDList values = new NDList();
         NDList marks = new NDList();
         int channels = shown.tokens().length(1);
-        NDArray where = SineEncoding.places(pass, picture.side(), channels);
+        NDArray where = SineEncoding.places(pass, image.side(), channels);
         for (int age = 0; age <= recent.size(); age++) {
             Memory memory = age == 0 ? shown : recent.get(age - 1);
             // The tokens of all images stand before all pointers.
@@ -98,25 +93,23 @@ final class SamNetwork extends Layer {
             marks.add(when.broadcast(width / channels, channels));
         }
         NDArray all = NDArrays.concat(values);
-        return picture.withCoarse(attention.process(
-                pass,
-                picture,
-                new MemoryAttention.Remembered(all.add(NDArrays.concat(marks)), all, 1 + recent.size())));
+        return image.withCoarse(attention.process(
+                pass, image, new MemoryAttention.Remembered(all.add(NDArrays.concat(marks)), all, 1 + recent.size())));
     }
 
     /** The tokens of a {@link Memory} of a mask. */
-    NDArray remember(Pass pass, Features picture, float[] logits) {
-        long side = (long) TOKEN * picture.side();
+    NDArray remember(Pass pass, Features image, float[] logits) {
+        long side = (long) TOKEN * image.side();
         NDArray mask = Layers.scale(pass.constant(logits, 1, 1, side / 4, side / 4), new Shape(side, side));
-        return memories.process(pass, picture.coarse(), Activation.sigmoid(mask).reshape(1, side, side, 1));
+        return memories.process(pass, image.coarse(), Activation.sigmoid(mask).reshape(1, side, side, 1));
     }
 
     /** The proposals of each prompt in turn. The prompts have the same number of points. */
-    List<Proposal> draw(Pass pass, Features picture, List<Prompt> asked, boolean single) {
-        int side = picture.side();
+    List<Proposal> draw(Pass pass, Features image, List<Prompt> asked, boolean single) {
+        int side = image.side();
         Drawn drawn = decoder.process(
                 pass,
-                picture,
+                image,
                 places.grid(pass, side),
                 NDArrays.concat(new NDList(asked.stream()
                         .map(one -> prompts.tokens(pass, one, TOKEN * side))

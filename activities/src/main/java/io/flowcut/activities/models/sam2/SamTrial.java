@@ -30,10 +30,8 @@ final class SamTrial {
             }
         }
         Tensor input = new ImageTensor(trial.model().card().input()).of(List.of(image), side, side);
-        double iou = trial
-                .model()
-                .run("an image", sam -> sam.propose(sam.see(input), Prompt.point(side / 2f, side / 2f)))
-                .stream()
+        Prompt centre = Prompt.point(side / 2f, side / 2f);
+        double iou = trial.model().run("an image", sam -> sam.propose(sam.see(input), centre)).stream()
                 .map(proposal -> where(side / 4, i -> proposal.logits()[i] > 0))
                 .mapToDouble(mask -> Rle.encode(mask).iou(Rle.encode(disc(side / 4))))
                 .max()

@@ -1,7 +1,6 @@
 package io.flowcut.activities.models.sam2;
 
 import ai.djl.ndarray.NDArray;
-import ai.djl.ndarray.types.Shape;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Attention;
 import io.flowcut.activities.models.layers.Layer;
@@ -21,9 +20,9 @@ final class TwoWayTransformer extends Layer {
      * What the prompts and the image know.
      *
      * @param tokens (N, T, C)
-     * @param picture (N, P, C), or (1, P, C) as long as it is the same for all prompts
+     * @param image (N, P, C), or (1, P, C) as long as it is the same for all prompts
      */
-    record Both(NDArray tokens, NDArray picture) {}
+    record Both(NDArray tokens, NDArray image) {}
 
     /** @param config the part of config.json that is about the decoder of masks */
     TwoWayTransformer(JsonNode config) {
@@ -45,7 +44,7 @@ final class TwoWayTransformer extends Layer {
         private final LayerNormalization afterAmong;
         private final ImageAttention look;
         private final LayerNormalization afterLook;
-        private final Perceptron thought;
+        private final Perceptron mlp;
         private final LayerNormalization afterThought;
         private final ImageAttention spread;
         private final LayerNormalization afterSpread;
@@ -57,27 +56,23 @@ final class TwoWayTransformer extends Layer {
             afterAmong = part("layer_norm1", new LayerNormalization(width));
             look = part("cross_attn_token_to_image", new ImageAttention(width, inner, heads));
             afterLook = part("layer_norm2", new LayerNormalization(width));
-            thought = part("mlp", new Perceptron(width, hidden, width, 2));
+            mlp = part("mlp", new Perceptron(width, hidden, width, 2));
             afterThought = part("layer_norm3", new LayerNormalization(width));
             spread = part("cross_attn_image_to_token", new ImageAttention(width, inner, heads));
             afterSpread = part("layer_norm4", new LayerNormalization(width));
         }
 
-        /**
-         * One turn.
-         *
-         * @param start the tokens as they were at first, which stand for their places
-         */
+        /** @param start the tokens as they were at first, which stand for their places */
         Both apply(Pass pass, Both both, NDArray start, NDArray places) {
             NDArray x = both.tokens;
             // The first block has nothing but the start.
             x = first ? among.apply(pass, x, x) : x.add(among.apply(pass, x.add(start), x));
             x = afterAmong.apply(pass, x);
-            NDArray placed = both.picture.add(places);
-            x = afterLook.apply(pass, x.add(look.look(pass, x.add(start), placed, both.picture)));
-            x = afterThought.apply(pass, x.add(thought.apply(pass, x)));
+            NDArray placed = both.image.add(places);
+            x = afterLook.apply(pass, x.add(look.look(pass, x.add(start), placed, both.image)));
+            x = afterThought.apply(pass, x.add(mlp.apply(pass, x)));
             NDArray told = spread.spread(pass, x.add(start), x, placed);
-            return new Both(x, afterSpread.apply(pass, told.addi(both.picture)));
+            return new Both(x, afterSpread.apply(pass, told.addi(both.image)));
         }
     }
 
@@ -98,18 +93,10 @@ final class TwoWayTransformer extends Layer {
         }
 
         NDArray apply(Pass pass, NDArray placed, NDArray plain) {
-            Shape shape = plain.getShape();
-            NDArray seen = Attention.attend(
-                    split(queries.apply(pass, placed)),
-                    split(keys.apply(pass, placed)),
-                    split(values.apply(pass, plain)));
-            return mixed.apply(pass, seen.swapAxes(1, 2).reshape(shape));
-        }
-
-        /** (N, T, C) to (N, heads, T, C / heads). */
-        private NDArray split(NDArray x) {
-            Shape shape = x.getShape();
-            return x.reshape(shape.get(0), shape.get(1), heads, -1).swapAxes(1, 2);
+            return mixed.apply(
+                    pass,
+                    Attention.multiHead(
+                            heads, queries.apply(pass, placed), keys.apply(pass, placed), values.apply(pass, plain)));
         }
     }
 
@@ -120,7 +107,7 @@ final class TwoWayTransformer extends Layer {
             both = block.apply(pass, both, start.tokens, places);
         }
         NDArray x = both.tokens;
-        NDArray seen = lastLook.look(pass, x.add(start.tokens), both.picture.add(places), both.picture);
-        return new Both(last.apply(pass, x.add(seen)), both.picture);
+        NDArray seen = lastLook.look(pass, x.add(start.tokens), both.image.add(places), both.image);
+        return new Both(last.apply(pass, x.add(seen)), both.image);
     }
 }

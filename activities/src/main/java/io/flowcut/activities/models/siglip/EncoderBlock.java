@@ -68,10 +68,8 @@ final class EncoderBlock extends Layer {
     }
 
     private NDArray attend(Pass pass, NDArray x) {
-        NDArray mixture = Attention.attend(
-                config.splitHeads(queries.applyToMany(pass, x)),
-                config.splitHeads(keys.applyToMany(pass, x)),
-                config.splitHeads(values.applyToMany(pass, x)));
-        return output.applyToMany(pass, mixture.swapAxes(1, 2).reshape(x.getShape()));
+        NDArray mixture = Attention.multiHead(
+                config.heads(), queries.applyToMany(pass, x), keys.applyToMany(pass, x), values.applyToMany(pass, x));
+        return output.applyToMany(pass, mixture);
     }
 }

@@ -5,6 +5,7 @@ import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Parameter;
 import ai.djl.nn.convolutional.Conv2d;
 import ai.djl.nn.core.Linear;
+import io.flowcut.activities.models.layers.Attention;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
@@ -17,8 +18,6 @@ import java.util.stream.IntStream;
 
 /** The vision transformer, which ends in attention pooling. Weights have the names that they have on the Hugging Face hub. */
 final class ImageTower extends Layer {
-
-    private static final Start NOTHING = Start.constant(0);
 
     private final TowerConfig config;
     private final Shape patch;
@@ -38,13 +37,13 @@ final class ImageTower extends Layer {
         this.config = config;
         this.patch = new Shape(patch, patch);
         int width = config.width();
-        patches = weight("vision_model.embeddings.patch_embedding.weight", NOTHING, width, 3, patch, patch);
-        patchBias = weight("vision_model.embeddings.patch_embedding.bias", NOTHING, width);
-        positions = weight("vision_model.embeddings.position_embedding.weight", NOTHING, (long) grid * grid, width);
+        patches = pretrained("vision_model.embeddings.patch_embedding.weight", width, 3, patch, patch);
+        patchBias = pretrained("vision_model.embeddings.patch_embedding.bias", width);
+        positions = pretrained("vision_model.embeddings.position_embedding.weight", (long) grid * grid, width);
         last = part("vision_model.post_layernorm", config.normalization());
-        probe = weight("vision_model.head.probe", NOTHING, 1, 1, width);
-        projections = weight("vision_model.head.attention.in_proj_weight", NOTHING, 3L * width, width);
-        projectionBias = weight("vision_model.head.attention.in_proj_bias", NOTHING, 3L * width);
+        probe = pretrained("vision_model.head.probe", 1, 1, width);
+        projections = pretrained("vision_model.head.attention.in_proj_weight", 3L * width, width);
+        projectionBias = pretrained("vision_model.head.attention.in_proj_bias", 3L * width);
         pooled = part("vision_model.head.attention.out_proj", new Dense(width, width));
         pooledNormalization = part("vision_model.head.layernorm", config.normalization());
         feedForward = part("vision_model.head.mlp", new FeedForward(config));
@@ -64,17 +63,8 @@ final class ImageTower extends Layer {
         List<List<float[]>> embeddings = new ArrayList<>();
         for (Siglip.Images batch : batches) {
             int count = batch.pixels().length(0);
-            NDArray result = pass.apart(
-                    tokens.get(embeddings.size()),
-                    (part, x) -> head(
-                            part,
-                            x,
-                            part.constant(
-                                    batch.patchWeights(),
-                                    count,
-                                    1,
-                                    1,
-                                    x.getShape().get(1))));
+            NDArray result =
+                    pass.apart(tokens.get(embeddings.size()), (part, x) -> head(part, x, batch.patchWeights()));
             embeddings.add(IntStream.range(0, count)
                     .mapToObj(i -> result.get(i).toFloatArray())
                     .toList());
@@ -92,10 +82,12 @@ final class ImageTower extends Layer {
     }
 
     /**
-     * @param weights (B, 1, 1, patches): what the pooling's attention to each patch is multiplied by
+     * @param patchWeights (B, patches): what the pooling's attention to each patch is multiplied by
      * @return (B, 1, C)
      */
-    private NDArray head(Pass pass, NDArray tokens, NDArray weights) {
+    private NDArray head(Pass pass, NDArray tokens, float[] patchWeights) {
+        Shape shape = tokens.getShape();
+        NDArray weights = pass.constant(patchWeights, shape.get(0), 1, 1, shape.get(1));
         NDArray x = pool(pass, last.apply(pass, tokens), weights);
         return x.add(feedForward.apply(pass, pooledNormalization.apply(pass, x)));
     }
@@ -113,6 +105,6 @@ final class ImageTower extends Layer {
     private NDArray project(Pass pass, NDArray tokens, int which) {
         NDArray weight = pass.weight(projections).reshape(3, config.width(), -1).get(which);
         NDArray bias = pass.weight(projectionBias).reshape(3, -1).get(which);
-        return config.splitHeads(Linear.linear(tokens, weight, bias).singletonOrThrow());
+        return Attention.splitHeads(Linear.linear(tokens, weight, bias).singletonOrThrow(), config.heads());
     }
 }

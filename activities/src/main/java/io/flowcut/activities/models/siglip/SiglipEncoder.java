@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.siglip;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.models.encoder.TextEncoder;
@@ -9,6 +10,7 @@ import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Embeds objects and phrases with SigLIP 2. */
 public final class SiglipEncoder implements TextEncoder {
@@ -41,13 +43,9 @@ public final class SiglipEncoder implements TextEncoder {
 
     @Override
     public List<Embedding> embedEach(List<List<ObjectCrop>> objects) {
-        return model
-                .run(
-                        objects.size() + " objects",
-                        siglip -> siglip.embedImages(objects.stream()
-                                .map(views -> images(views, siglip))
-                                .toList()))
-                .stream()
+        Function<Siglip, List<List<float[]>>> embed = siglip -> siglip.embedImages(
+                objects.stream().map(views -> images(views, siglip)).toList());
+        return model.run(objects.size() + " objects", embed).stream()
                 .map(vectors ->
                         Embedding.mean(vectors.stream().map(Embedding::of).toList()))
                 .toList();
@@ -75,12 +73,9 @@ public final class SiglipEncoder implements TextEncoder {
     @Override
     public List<Embedding> embedPhrases(List<String> phrases) {
         List<Embedding> embeddings = new ArrayList<>();
-        for (int first = 0; first < phrases.size(); first += PHRASES) {
-            List<String> prompts = phrases.stream()
-                    .skip(first)
-                    .limit(PHRASES)
-                    .map(phrase -> "a photo of a " + phrase + ".")
-                    .toList();
+        for (List<String> batch : Lists.partition(phrases, PHRASES)) {
+            List<String> prompts =
+                    batch.stream().map(phrase -> "a photo of a " + phrase + ".").toList();
             model.run("phrases", siglip -> siglip.embedPhrases(prompts))
                     .forEach(vector -> embeddings.add(Embedding.of(vector)));
         }

@@ -2,6 +2,7 @@ package io.flowcut.activities.models.siglip;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.nn.Parameter;
+import com.google.common.collect.Lists;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
@@ -34,8 +35,7 @@ final class TextTower extends Layer {
     TextTower(TowerConfig config, int length, int dimension) {
         this.config = config;
         this.length = length;
-        positions =
-                weight("text_model.embeddings.position_embedding.weight", Start.constant(0), length, config.width());
+        positions = pretrained("text_model.embeddings.position_embedding.weight", length, config.width());
         last = part("text_model.final_layer_norm", config.normalization());
         head = part("text_model.head", new Dense(config.width(), dimension));
     }
@@ -50,12 +50,8 @@ final class TextTower extends Layer {
         allocate(pass.manager());
         WeightsFile.load(weights, arrays());
         List<NDArray> batches = new ArrayList<>();
-        for (int first = 0; first < phrases.size(); first += BATCH) {
-            long[] ids = phrases.stream()
-                    .skip(first)
-                    .limit(BATCH)
-                    .flatMapToLong(Arrays::stream)
-                    .toArray();
+        for (List<long[]> batch : Lists.partition(phrases, BATCH)) {
+            long[] ids = batch.stream().flatMapToLong(Arrays::stream).toArray();
             Tensor rows = WeightsFile.rows(weights, "text_model.embeddings.token_embedding.weight", ids);
             batches.add(pass.constant(rows).reshape(-1, length, config.width()).addi(pass.exact(positions)));
         }

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.siglip;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -7,7 +9,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ final class TokenizerExcerpt {
             in.nextToken();
             return Json.COMPACT.writeValueAsBytes(new TokenizerExcerpt(in, texts).object());
         } catch (IOException e) {
-            throw new FlowCutException(ErrorType.MISSING_MODEL, file + ": not a tokenizer: " + e.getMessage(), e);
+            throw missingModel(file, "not a tokenizer: " + e.getMessage(), e);
         }
     }
 

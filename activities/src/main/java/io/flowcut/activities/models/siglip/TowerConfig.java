@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.siglip;
 
-import ai.djl.ndarray.NDArray;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 
@@ -19,11 +18,5 @@ record TowerConfig(int width, int hidden, int heads, int layers, double epsilon)
 
     LayerNormalization normalization() {
         return new LayerNormalization(width, epsilon);
-    }
-
-    /** (B, N, C) to (B, heads, N, C / heads). */
-    NDArray splitHeads(NDArray tokens) {
-        return tokens.reshape(tokens.getShape().get(0), -1, heads, width / heads)
-                .swapAxes(1, 2);
     }
 }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.solo;
 
 import ai.djl.inference.Predictor;
+import com.google.common.primitives.Bytes;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.layers.Tensor;
@@ -14,7 +15,6 @@ import io.flowcut.activities.models.trained.InstanceModel.Summary;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.video.VideoInfo;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -40,11 +40,9 @@ record FrameModel(Summary summary, int height, int width, Network<Graph> network
     /** The instances of frames of one size, as disjoint masks of the given size. */
     private List<List<FrameObject>> predict(List<RgbImage> frames, int maskWidth, int maskHeight, double minScore) {
         RgbImage first = frames.get(0);
-        ByteBuffer pixels = ByteBuffer.allocate(frames.size() * first.pixels().length);
-        frames.forEach(frame -> pixels.put(frame.pixels()));
+        byte[] pixels = Bytes.concat(frames.stream().map(RgbImage::pixels).toArray(byte[][]::new));
         List<Tensor> outputs = network.run(
-                frames.size() + " frames",
-                graph -> graph.run(pixels.array(), frames.size(), first.height(), first.width(), 3));
+                frames.size() + " frames", graph -> graph.run(pixels, frames.size(), first.height(), first.width(), 3));
         Tensor masks = outputs.get(1);
 
         if (summary.finalMasks()) {
@@ -59,14 +57,7 @@ record FrameModel(Summary summary, int height, int width, Network<Graph> network
         float[] classes = outputs.get(2).values();
         return IntStream.range(0, frames.size())
                 .mapToObj(frame -> logits.masks(frame, minScore, maskWidth, maskHeight).entrySet().stream()
-                        .map(one -> one.getValue()
-                                .with(
-                                        null,
-                                        className(part(
-                                                classes,
-                                                one.getKey(),
-                                                summary.classes().size())),
-                                        null))
+                        .map(one -> one.getValue().with(null, className(classes, one.getKey()), null))
                         .toList())
                 .toList();
     }
@@ -81,18 +72,10 @@ record FrameModel(Summary summary, int height, int width, Network<Graph> network
         return predict(images, images.get(0).width(), images.get(0).height(), minScore);
     }
 
-    private static float[] part(float[] values, int index, int length) {
-        return Arrays.copyOfRange(values, index * length, (index + 1) * length);
-    }
-
-    private @Nullable String className(float[] probabilities) {
-        int best = 0;
-        for (int i = 1; i < probabilities.length; i++) {
-            best = probabilities[i] > probabilities[best] ? i : best;
-        }
-        return summary.classes().get(best).equals(ClassNames.NONE)
-                ? null
-                : summary.classes().get(best);
+    private @Nullable String className(float[] probabilities, int instance) {
+        int count = summary.classes().size();
+        String name = summary.classes().get(Tensor.argmax(probabilities, instance * count, count));
+        return name.equals(ClassNames.NONE) ? null : name;
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.flowcut.activities.models.solo;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import ai.djl.ndarray.NDManager;
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
@@ -8,7 +11,6 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
 import java.util.List;
@@ -47,9 +49,8 @@ public final class FrozenBackbone {
      */
     public static FrozenBackbone of(ModelFolder folder, Supplier<NDManager> managers) {
         if (folder.card().kind() != ModelCard.Kind.FEATURES || folder.engine() != ModelFolder.Engine.WEIGHTS) {
-            throw new FlowCutException(
-                    ErrorType.MISSING_MODEL,
-                    "network.weights: " + folder.path() + ": not a DINOv2 from the hub, such as facebook/dinov2-base");
+            throw missingModel(
+                    "network.weights: " + folder.path(), "not a DINOv2 from the hub, such as facebook/dinov2-base");
         }
         return new FrozenBackbone(folder.card(), folder.digest(), (images, rows, columns) -> {
             folder.checkDigest();
@@ -86,10 +87,6 @@ public final class FrozenBackbone {
     }
 
     private static Tensor perChannel(List<Double> values) {
-        float[] floats = new float[values.size()];
-        for (int i = 0; i < floats.length; i++) {
-            floats[i] = values.get(i).floatValue();
-        }
-        return new Tensor(new long[] {floats.length, 1, 1}, floats);
+        return new Tensor(new long[] {values.size(), 1, 1}, Floats.toArray(values));
     }
 }

@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.solo;
 
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.layers.Tensor;
@@ -55,7 +54,7 @@ public final class InstanceNetwork {
         normalise(tokens);
         int height = rows * SoloHead.PATCH;
         int width = columns * SoloHead.PATCH;
-        RgbImage scaled = new RgbImage(width, height, PlaneFilter.pixels(image, width, height));
+        RgbImage scaled = image.resized(width, height);
         Tensor pixels = new ImageTensor(ShippedModel.INSTANCES.card().input()).of(List.of(scaled), height, width);
         List<Tensor> outputs = head.run(pixels.toString(), graph -> graph.run(List.of(pixels, tokens)));
         float[] logits = outputs.get(1).values();

@@ -74,15 +74,12 @@ public final class SoloLearner implements Learner {
     @Override
     public MaskLoss.Terms loss(Pass pass, long position, SplittableRandom random) {
         List<EncodedSample> batch = samples.batch(position, config.loop().batch());
+        NetworkConfig network = config.network();
         NDArray images = stacked(
                         batch,
                         sample -> pass.manager()
                                 .create(ByteBuffer.wrap(sample.rgb()), new Shape(sample.rgb().length), DataType.UINT8))
-                .reshape(
-                        batch.size(),
-                        config.network().height(),
-                        config.network().width(),
-                        3)
+                .reshape(batch.size(), network.height(), network.width(), 3)
                 .toType(DataType.FLOAT32, false)
                 .divi(255)
                 .transpose(0, 3, 1, 2);
@@ -110,15 +107,9 @@ public final class SoloLearner implements Learner {
 
     @Override
     public void export(Path folder, long step) {
+        int seed = config.loop().seed();
         new ModelDescription(
-                        ModelDescription.GRAPH_FORMAT,
-                        inference,
-                        1,
-                        "RGB bytes of any size",
-                        "",
-                        step,
-                        config.loop().seed(),
-                        classes)
+                        ModelDescription.GRAPH_FORMAT, inference, 1, "RGB bytes of any size", "", step, seed, classes)
                 .write(folder);
         SoloGraph.write(folder.resolve(ModelDescription.GRAPH), inference, encoder.backbone(), head, classes);
     }

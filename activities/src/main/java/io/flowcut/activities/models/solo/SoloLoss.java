@@ -120,8 +120,6 @@ final class SoloLoss {
     }
 
     /**
-     * Compares predictions with the labels.
-     *
      * @param trusted whether the head has learned enough for DropLoss
      * @param random chooses the patches whose masks are compared
      */

@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.store;
 
-import io.flowcut.workflows.error.ErrorType;
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ public final class ModelCache {
 
     private static String checked(String name) {
         if (!ModelCard.isName(name)) {
-            throw new FlowCutException(ErrorType.MISSING_MODEL, "model " + name + ": not a name of a model");
+            throw missingModel("model " + name, "not a name of a model");
         }
         return name;
     }
@@ -68,9 +69,9 @@ public final class ModelCache {
         Path folder = locate(checked(nameOrPath));
         if (!Files.isDirectory(folder)) {
             List<String> names = names();
-            throw new FlowCutException(
-                    ErrorType.MISSING_MODEL,
-                    "model " + nameOrPath + ": not in " + root + ", which holds "
+            throw missingModel(
+                    "model " + nameOrPath,
+                    "not in " + root + ", which holds "
                             + (names.isEmpty() ? "no model" : String.join(", ", names))
                             + " (" + remedy(nameOrPath, published) + ")");
         }
@@ -107,7 +108,7 @@ public final class ModelCache {
                     .filter(ModelCard::isName)
                     .toList();
         } catch (IOException e) {
-            throw new FlowCutException(ErrorType.MISSING_MODEL, root + ": cannot be listed: " + e.getMessage(), e);
+            throw missingModel(root, "cannot be listed: " + e.getMessage(), e);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.store;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -12,7 +14,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
 import java.io.IOException;
@@ -119,10 +120,9 @@ public record ModelCard(
         } catch (IOException e) {
             cause = "not JSON";
         }
-        throw new FlowCutException(
-                ErrorType.MISSING_MODEL,
-                source + ": not a model card: "
-                        + String.valueOf(cause).lines().findFirst().orElse(""));
+        throw missingModel(
+                source,
+                "not a model card: " + String.valueOf(cause).lines().findFirst().orElse(""));
     }
 
     /** The card as JSON; reading it gives an equal one. */
@@ -146,20 +146,7 @@ public record ModelCard(
                 origin.weightsSha256,
                 origin.randomSeed,
                 unverified);
-        return new ModelCard(
-                otherName,
-                kind,
-                verdict,
-                file,
-                Optional.of(digest),
-                precision,
-                input,
-                patch,
-                dimension,
-                updates,
-                alike,
-                goldens,
-                detector);
+        return copy(otherName, verdict, Optional.of(digest), input, alike);
     }
 
     /** What a result that the model is used for must say of it. */
@@ -174,15 +161,18 @@ public record ModelCard(
 
     /** The same with images that go in as this says. */
     public ModelCard with(Input other) {
-        return new ModelCard(
-                name, kind, origin, file, sha256, precision, other, patch, dimension, updates, alike, goldens,
-                detector);
+        return copy(name, origin, sha256, other, alike);
     }
 
     /** The same of a network whose tokens are all alike. */
     public ModelCard withAlikeTokens() {
+        return copy(name, origin, sha256, input, /* alike= */ true);
+    }
+
+    private ModelCard copy(String name, Origin origin, Optional<String> sha256, Input input, boolean alike) {
         return new ModelCard(
-                name, kind, origin, file, sha256, precision, input, patch, dimension, updates, true, goldens, detector);
+                name, kind, origin, file, sha256, precision, input, patch, dimension, updates, alike, goldens,
+                detector);
     }
 
     /** What a model computes. */
@@ -246,6 +236,11 @@ public record ModelCard(
             Optional<String> weightsSha256,
             @JsonProperty("seed") OptionalLong randomSeed,
             boolean unverified) {
+        /** Of a file that says nothing of itself. */
+        public static Origin unknown(String source) {
+            return new Origin("unknown", source, "unknown", Optional.empty(), OptionalLong.empty(), false);
+        }
+
         @JsonProperty
         boolean randomWeights() {
             return randomSeed.isPresent();

@@ -1,7 +1,8 @@
 package io.flowcut.activities.models.store;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,15 +66,15 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
      */
     public static ModelFolder open(Path folder) {
         if (!Files.isDirectory(folder)) {
-            throw missing(folder, "no such model folder");
+            throw missingModel(folder, "no such model folder");
         }
         Path cardFile = folder.resolve(CARD);
         ModelCard card = ModelCard.read(read(cardFile), cardFile.toString());
         Engine engine = Engine.of(card.file())
-                .orElseThrow(() -> missing(cardFile, "file: " + card.file() + " is neither a .pt nor an .onnx"));
+                .orElseThrow(() -> missingModel(cardFile, "file: " + card.file() + " is neither a .pt nor an .onnx"));
         ModelFolder model = new ModelFolder(folder, card, engine);
         if (!Files.isRegularFile(model.modelFile())) {
-            throw missing(model.modelFile(), "no such model file");
+            throw missingModel(model.modelFile(), "no such model file");
         }
         return model;
     }
@@ -88,7 +89,7 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
      * @throws FlowCutException of type MissingModel when it gives none
      */
     public String digest() {
-        return card.sha256().orElseThrow(() -> missing(path.resolve(CARD), "gives no sha256 of the model file"));
+        return card.sha256().orElseThrow(() -> missingModel(path.resolve(CARD), "gives no sha256 of the model file"));
     }
 
     /**
@@ -100,7 +101,7 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
         String expected = digest();
         String actual = actualDigest();
         if (!actual.equals(expected)) {
-            throw missing(modelFile(), "SHA-256 is " + actual + ", but the card says " + expected);
+            throw missingModel(modelFile(), "SHA-256 is " + actual + ", but the card says " + expected);
         }
     }
 
@@ -108,7 +109,7 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
         try {
             return Sha256.of(modelFile());
         } catch (IOException e) {
-            throw missing(modelFile(), "cannot be read: " + e.getMessage());
+            throw missingModel(modelFile(), "cannot be read: " + e.getMessage());
         }
     }
 
@@ -122,7 +123,7 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
         Path folder = path.toAbsolutePath().normalize();
         Path file = folder.resolve(relative).normalize();
         if (!file.startsWith(folder) || !Files.isRegularFile(file)) {
-            throw missing(path.resolve(CARD), "no file " + relative + " in the folder");
+            throw missingModel(path.resolve(CARD), "no file " + relative + " in the folder");
         }
         return file;
     }
@@ -134,18 +135,14 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
     private static byte[] read(Path card) {
         try {
             if (!Files.isRegularFile(card)) {
-                throw missing(card, "no such file, so this is no model folder");
+                throw missingModel(card, "no such file, so this is no model folder");
             }
             if (Files.size(card) > LARGEST_CARD) {
-                throw missing(card, "longer than " + LARGEST_CARD + " bytes");
+                throw missingModel(card, "longer than " + LARGEST_CARD + " bytes");
             }
             return Files.readAllBytes(card);
         } catch (IOException e) {
-            throw missing(card, "cannot be read: " + e.getMessage());
+            throw missingModel(card, "cannot be read: " + e.getMessage());
         }
-    }
-
-    private static FlowCutException missing(Path file, String cause) {
-        return new FlowCutException(ErrorType.MISSING_MODEL, file + ": " + cause);
     }
 }

@@ -1,7 +1,8 @@
 package io.flowcut.activities.models.store;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
 import java.io.IOException;
@@ -34,16 +35,11 @@ public final class ShippedModel {
         return card.use(card.sha256().orElseThrow(), ModelFolder.Engine.ONNX_RUNTIME);
     }
 
-    /**
-     * The graph.
-     *
-     * @throws FlowCutException of type MissingModel when the card has another digest, on which the keys of results rest
-     */
+    /** @throws FlowCutException of type MissingModel when the card has another digest, on which the keys of results rest */
     public byte[] read() {
         byte[] graph = read(card.file());
         if (!Sha256.of(graph).equals(use().sha256())) {
-            throw new FlowCutException(
-                    ErrorType.MISSING_MODEL, folder + card.file() + ": its card has another SHA-256; export it again");
+            throw missingModel(folder + card.file(), "its card has another SHA-256; export it again");
         }
         return graph;
     }

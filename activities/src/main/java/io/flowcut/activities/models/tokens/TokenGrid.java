@@ -27,12 +27,12 @@ public record TokenGrid(int fixedRows, int fixedColumns, double shorterSide) {
                 0);
     }
 
-    public int rows(RgbImage picture) {
-        return rows(picture.width(), picture.height());
+    public int rows(RgbImage image) {
+        return rows(image.width(), image.height());
     }
 
-    public int columns(RgbImage picture) {
-        return columns(picture.width(), picture.height());
+    public int columns(RgbImage image) {
+        return columns(image.width(), image.height());
     }
 
     /** Rows for an image of this size in pixels. */

@@ -105,31 +105,21 @@ public final class TokenNetwork {
         }
         int given = output.values().length / batch;
         List<float[]> tokens = new ArrayList<>(batch);
-        for (int picture = 0; picture < batch; picture++) {
-            int end = (picture + 1) * given;
+        for (int image = 0; image < batch; image++) {
+            int end = (image + 1) * given;
             float[] one = Arrays.copyOfRange(output.values(), end - wanted * dimension, end);
-            tokens.add(isGrid ? transposed(one, dimension, wanted) : one);
+            tokens.add(isGrid ? Tensor.transposed(one, dimension) : one);
         }
         return Optional.of(tokens);
     }
 
-    private static float[] transposed(float[] planes, int dimension, int tokens) {
-        float[] result = new float[planes.length];
-        for (int feature = 0, from = 0; feature < dimension; feature++) {
-            for (int token = 0; token < tokens; token++) {
-                result[token * dimension + feature] = planes[from++];
-            }
-        }
-        return result;
-    }
-
     /** How many frames of this size are best taken at a time. */
     public int batch(int width, int height) {
-        return Math.max(1, batchSize(width, height).size() / picturesPerFrame());
+        return Math.max(1, batchSize(width, height).size() / imagesPerFrame());
     }
 
     /** A frame and, where the network looks at it, the colour wheel of its flow. */
-    private int picturesPerFrame() {
+    private int imagesPerFrame() {
         return model.card().alike() ? 1 : 2;
     }
 
@@ -143,7 +133,7 @@ public final class TokenNetwork {
             long bytes = Float.BYTES * (tokens * dimension * LIVE_NUMBERS + attention);
             boolean one = model.card().input().fixedSize().isPresent();
             batch = Optional.of(
-                    new BatchSize("images", one ? 1 : model.fitting(bytes, picturesPerFrame(), LARGEST_BATCH)));
+                    new BatchSize("images", one ? 1 : model.fitting(bytes, imagesPerFrame(), LARGEST_BATCH)));
         }
         return batch.get();
     }

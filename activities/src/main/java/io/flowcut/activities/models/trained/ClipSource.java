@@ -3,7 +3,6 @@ package io.flowcut.activities.models.trained;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.FlowCutException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -31,8 +30,6 @@ public interface ClipSource extends AutoCloseable {
     }
 
     /**
-     * The clip at a position.
-     *
      * @param position from 0, across all epochs
      * @throws FlowCutException of type BadInput when a frame cannot be read any more, Storage when the store fails
      */
@@ -70,18 +67,6 @@ public interface ClipSource extends AutoCloseable {
                 throw new IllegalArgumentException("not " + labels.size() + " masks of " + frames + " frames of "
                         + width + "x" + height + ": " + masks.length + " bytes");
             }
-        }
-
-        /** A clip of so many true objects without a class. */
-        public TrainingClip(int frames, int height, int width, ClipFrames pictures, int instances, byte[] masks) {
-            this(
-                    frames,
-                    height,
-                    width,
-                    pictures,
-                    Collections.nCopies(instances, new ObjectLabel(ClassNames.NONE, 1)),
-                    masks,
-                    false);
         }
 
         public int instances() {

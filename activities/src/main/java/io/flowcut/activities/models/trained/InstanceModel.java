@@ -70,7 +70,6 @@ public interface InstanceModel extends AutoCloseable {
     /** The objects in each frame of one clip, with masks of the given size. A model that sees whole clips gives their identities. */
     List<List<FrameObject>> predict(ClipFrames clip, int maskWidth, int maskHeight, double minScore);
 
-    /** Unloads it. */
     @Override
     void close();
 }

@@ -1,12 +1,13 @@
 package io.flowcut.activities.models.trained;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.flowcut.workflows.config.NetworkConfig;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,28 +70,24 @@ public record ModelDescription(
         }
     }
 
-    /**
-     * Reads model.json.
-     *
-     * @throws FlowCutException of type MissingModel when it is missing or not one
-     */
+    /** @throws FlowCutException of type MissingModel when it is missing or not one */
     public static ModelDescription read(Path folder) {
         Path file = folder.resolve(FILE);
         if (!Files.isRegularFile(file)) {
-            throw new FlowCutException(ErrorType.MISSING_MODEL, folder + ": no trained model: it has no " + FILE);
+            throw missingModel(folder, "no trained model: it has no " + FILE);
         }
         try {
             ModelDescription description = JSON.readValue(file.toFile(), ModelDescription.class);
             if (description.format() != FORMAT && description.format() != GRAPH_FORMAT) {
-                throw new FlowCutException(
-                        ErrorType.MISSING_MODEL,
-                        file + ": format " + description.format() + " is not known; known: " + FORMAT + " and "
-                                + GRAPH_FORMAT + "; train the model again");
+                throw missingModel(
+                        file,
+                        "format " + description.format() + " is not known; known: " + FORMAT + " and " + GRAPH_FORMAT
+                                + "; train the model again");
             }
 
             return description;
         } catch (IOException e) {
-            throw new FlowCutException(ErrorType.MISSING_MODEL, file + ": not the description of a trained model", e);
+            throw missingModel(file, "not the description of a trained model", e);
         }
     }
 }

@@ -109,20 +109,12 @@ public final class Resampler {
      * How the pixels along one axis of an image come from those of another: pixel i of the result covers an interval of
      * the source, and is the mean over it where that is at least a pixel long, or interpolated at its middle where it is
      * shorter. What lies beyond the source has no taps.
+     *
+     * @param first the first source pixel of each pixel of the result
+     * @param offsets where the weights of each pixel begin; one more than pixels
+     * @param weights those of each pixel add up to 1
      */
-    public static final class AxisTaps {
-        /** First source pixel of each pixel of the result. */
-        final int[] first;
-        /** Where the weights of each pixel begin; one more than pixels. */
-        final int[] offsets;
-        /** Weights, that of each pixel adding up to 1. */
-        final float[] weights;
-
-        private AxisTaps(int[] first, int[] offsets, float[] weights) {
-            this.first = first;
-            this.offsets = offsets;
-            this.weights = weights;
-        }
+    public record AxisTaps(int[] first, int[] offsets, float[] weights) {
 
         /**
          * A part of the source, or more than it.

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.trained;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.base.storage.FileSystem;
@@ -10,7 +12,6 @@ import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.trained.InstanceModel.Summary;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -182,6 +183,6 @@ public final class TrainedModels {
     }
 
     private static FlowCutException missing(String name, String cause) {
-        return new FlowCutException(ErrorType.MISSING_MODEL, "prediction.model: " + name + ": " + cause);
+        return missingModel("prediction.model: " + name, cause);
     }
 }

@@ -43,7 +43,8 @@ record AddedDetectors(ModelCache cache) {
         try (ModelRuntime runtime = new ModelRuntime(cache, "cpu", threads);
                 Model<Detector> model =
                         Architectures.open(runtime, card.name(), ModelCard.Kind.DETECTOR, Detector.class)) {
-            return model.run("an image", detector -> detector.detect(image));
+            return model.run(
+                    "an image", detector -> detector.detectAll(List.of(image)).get(0));
         }
     }
 }

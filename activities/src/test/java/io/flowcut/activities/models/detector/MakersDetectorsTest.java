@@ -134,7 +134,7 @@ class MakersDetectorsTest {
     }
 
     private static Tensor recorded(String name) {
-        NpyArray array = NpyArray.read(exports.resolve("detr-resnet-50").resolve(name + ".npy"));
+        Tensor array = NpyArray.read(exports.resolve("detr-resnet-50").resolve(name + ".npy"));
         return new Tensor(array.shape(), array.values());
     }
 

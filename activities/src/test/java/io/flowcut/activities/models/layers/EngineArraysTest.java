@@ -9,6 +9,7 @@ import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.training.TorchGolden;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,9 @@ class EngineArraysTest {
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             NDArray array = EngineArrays.create(manager, new float[] {Float.NaN, 2, 3, 4}, new Shape(2, 2));
             NDArray view = array.reshape(4);
-            EngineArrays.set(array, new float[] {5, 6, 7, 8});
+            ByteBuffer values = ByteBuffer.allocateDirect(4 * Float.BYTES).order(ByteOrder.nativeOrder());
+            values.asFloatBuffer().put(new float[] {5, 6, 7, 8});
+            EngineArrays.set(array, values);
             assertThat(view.toFloatArray()).containsExactly(5, 6, 7, 8);
         }
     }

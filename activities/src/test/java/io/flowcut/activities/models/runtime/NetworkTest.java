@@ -63,7 +63,7 @@ class NetworkTest {
     @ValueSource(strings = {Engines.PYTORCH, Engines.ONNX_RUNTIME})
     void refusesAFileThatIsNoModel(String engine, @TempDir Path folder) throws IOException {
         Files.writeString(folder.resolve(engine.equals(Engines.PYTORCH) ? "model.pt" : "model.onnx"), "no model");
-        assertThatThrownBy(() -> Runtimes.graph(folder, engine).inspect(graph -> graph))
+        assertThatThrownBy(() -> Runtimes.graph(folder, engine).run("loading", graph -> graph))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageStartingWith(folder + ": no model that " + engine + " can load: ")
                 .hasMessageNotContaining("\n")

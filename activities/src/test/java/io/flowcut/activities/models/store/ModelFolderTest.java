@@ -3,6 +3,7 @@ package io.flowcut.activities.models.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -202,7 +203,7 @@ class ModelFolderTest {
         for (long[] shape : new long[][] {{6}, {2, 3}, {1, 2, 3}, {}}) {
             float[] values = shape.length == 0 ? new float[] {4} : new float[] {1, -2.5f, 3, Float.NaN, 0, 1e-30f};
             Files.write(file, npy(shape, values));
-            NpyArray read = NpyArray.read(file);
+            Tensor read = NpyArray.read(file);
             assertThat(read.shape()).isEqualTo(shape);
             assertThat(read.values()).isEqualTo(values);
         }

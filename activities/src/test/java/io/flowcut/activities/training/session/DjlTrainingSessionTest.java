@@ -158,7 +158,8 @@ class DjlTrainingSessionTest {
             @Override
             public TrainingClip clip(long position) {
                 TrainingClip clip = shapes.clip(position);
-                return new TrainingClip(clip.frames(), clip.height(), clip.width(), clip.pictures(), 0, new byte[0]);
+                return new TrainingClip(
+                        clip.frames(), clip.height(), clip.width(), clip.pictures(), List.of(), new byte[0], false);
             }
 
             @Override

@@ -2,7 +2,10 @@ package io.flowcut.activities.training.session;
 
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
+import io.flowcut.activities.models.trained.ClipSource.ObjectLabel;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
+import io.flowcut.workflows.config.ClassNames;
+import java.util.Collections;
 import java.util.SplittableRandom;
 
 /** A few clips of two frames: two discs or boxes that move over a mottled ground, the same clips in every epoch. */
@@ -46,7 +49,14 @@ public final class ShapeClips implements ClipSource {
         for (int k = 0; k < OBJECTS; k++) {
             draw(random, k, rgb, masks);
         }
-        return new TrainingClip(FRAMES, height, width, new ClipFrames(rgb, new byte[0]), OBJECTS, masks);
+        return new TrainingClip(
+                FRAMES,
+                height,
+                width,
+                new ClipFrames(rgb, new byte[0]),
+                Collections.nCopies(OBJECTS, new ObjectLabel(ClassNames.NONE, 1)),
+                masks,
+                false);
     }
 
     /** One object in each half, so that none hides another. */

@@ -1,11 +1,13 @@
 package io.flowcut.activities.models.store.install;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -14,26 +16,19 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Puts finished model folders into the cache by renaming, so that a model is there whole, as before, or not at all. */
-final class CacheFolders {
+record CacheFolders(ModelCache cache) {
     private static final String WORK_SUFFIX = ".tmp";
     /** Nobody takes so long to add a model; what is older is a killed process's. */
     private static final Duration STALE = Duration.ofDays(1);
 
-    private final ModelCache cache;
-
-    CacheFolders(ModelCache cache) {
-        this.cache = cache;
-    }
-
     /**
-     * A new folder on the cache's file system that no reader takes for a model; {@link #remove} it in the end. Those of
+     * A new folder on the cache's file system that no reader takes for a model; remove it in the end. Those of
      * killed processes go.
      */
     Path work() {
@@ -58,7 +53,7 @@ final class CacheFolders {
             // Another process may have just finished and removed its own.
             if (Files.exists(folder)
                     && Files.getLastModifiedTime(folder).toInstant().isBefore(oldest)) {
-                remove(folder);
+                WorkFolder.remove(folder);
             }
         }
     }
@@ -87,9 +82,9 @@ final class CacheFolders {
                 return false;
             }
             if (!replace && !sameModel(target, digest)) {
-                throw new FlowCutException(
-                        ErrorType.MISSING_MODEL,
-                        "model " + name + ": another one of that name is in " + cache.root()
+                throw missingModel(
+                        "model " + name,
+                        "another one of that name is in " + cache.root()
                                 + "; --replace puts this one in its place, --name adds it under another");
             }
             swap(finished, target);
@@ -119,21 +114,6 @@ final class CacheFolders {
             Files.move(old, target, StandardCopyOption.ATOMIC_MOVE);
             throw e;
         }
-        remove(old);
-    }
-
-    /** Removes a folder with all that is in it; what is not there is no matter. */
-    static void remove(Path folder) {
-        if (Files.notExists(folder)) {
-            return;
-        }
-        try (Stream<Path> walk = Files.walk(folder)) {
-            List<Path> inside = walk.sorted(Comparator.reverseOrder()).toList();
-            for (Path path : inside) {
-                Files.deleteIfExists(path);
-            }
-        } catch (IOException | UncheckedIOException e) {
-            throw FlowCutException.storage(folder.toString(), "cannot be removed: " + e.getMessage(), e);
-        }
+        WorkFolder.remove(old);
     }
 }

@@ -24,25 +24,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Models of the Hugging Face hub whose networks FlowCut computes by itself, as model folders. */
-public final class HubModels {
+/**
+ * Models of the Hugging Face hub whose networks FlowCut computes by itself, as model folders.
+ *
+ * @param hub asked for when a model of the hub is wanted, and not before
+ * @param revision branch, tag or commit of it
+ */
+public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress progress) {
     private static final String WEIGHTS = "model.safetensors";
     /** In place of {@link #WEIGHTS}: says which of several files holds each array. */
     private static final String INDEX = WEIGHTS + ".index.json";
-
-    private final Supplier<HuggingFaceHub> hub;
-    private final String revision;
-    private final Progress progress;
-
-    /**
-     * @param hub asked for when a model of the hub is wanted, and not before
-     * @param revision branch, tag or commit of it
-     */
-    public HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress progress) {
-        this.hub = hub;
-        this.revision = revision;
-        this.progress = progress;
-    }
 
     /**
      * Brings a model into a folder.

@@ -1,10 +1,13 @@
 package io.flowcut.activities.models.store.install;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.detector.DetectorDescription;
@@ -15,7 +18,6 @@ import io.flowcut.activities.models.store.ModelCard.GoldenPair;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +27,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -87,20 +88,16 @@ public final class ModelAdder {
      */
     private record Draft(Path folder, ModelCard card, boolean guessed) {}
 
-    /**
-     * Adds a model.
-     *
-     * @throws FlowCutException of type MissingModel with one line when it is refused; the cache is then as before
-     */
+    /** @throws FlowCutException of type MissingModel with one line when it is refused; the cache is then as before */
     public Added add(Request request) {
         Location source = Location.of(request.uri());
         boolean isThere = source.path().isEmpty() || files.stat(source).isPresent();
         boolean atHub = !isThere && HuggingFaceHub.isName(request.uri());
         if (!isThere && !atHub) {
-            throw refused(source, "no such file or folder");
+            throw missingModel(source, "no such file or folder");
         }
         if (!request.classes().isEmpty() && (request.card().isPresent() || !isOnnx(source))) {
-            throw refused(source, CLASSES_MISPLACED);
+            throw missingModel(source, CLASSES_MISPLACED);
         }
         Path work = folders.work();
         try {
@@ -125,7 +122,7 @@ public final class ModelAdder {
                             Pattern.quote(work.toString()) + "[^\\s:,]*", Matcher.quoteReplacement(source.toString()));
             throw new FlowCutException(e.type(), message, e);
         } finally {
-            CacheFolders.remove(work);
+            WorkFolder.remove(work);
         }
     }
 
@@ -142,7 +139,7 @@ public final class ModelAdder {
     /** Takes the files that the card names and no others. */
     private Draft fromFolder(Request request, Location source, Path folder) throws IOException {
         if (source.path().filter(Files::isRegularFile).isPresent()) {
-            throw refused(
+            throw missingModel(
                     source,
                     source.name().matches(".*\\.(pth|safetensors)")
                             ? "weights alone are no model; give its name at the Hugging Face hub, or make one by"
@@ -167,7 +164,7 @@ public final class ModelAdder {
         for (String name : others) {
             Path target = folder.resolve(name).normalize();
             if (!GOLDEN_NAME.matcher(name).matches() || !target.startsWith(folder) || Files.exists(target)) {
-                throw refused(cardFile, name + " is no file of its own in the folder");
+                throw missingModel(cardFile, name + " is no file of its own in the folder");
             }
             fetch(source.resolve(name), Files.createDirectories(target.getParent()));
         }
@@ -185,7 +182,7 @@ public final class ModelAdder {
             ModelCard card = ModelCard.read(Files.readAllBytes(file), file.toString());
             if (!card.file().equals(model.getFileName().toString())
                     || !card.goldens().isEmpty()) {
-                throw refused(
+                throw missingModel(
                         source,
                         "the card given is for " + card.file() + " with "
                                 + card.goldens().size() + " golden pairs; expected " + model.getFileName()
@@ -203,12 +200,11 @@ public final class ModelAdder {
         String name =
                 checked(request.name().orElse(given.isPresent() ? given.get().name() : stem));
         if (given.isEmpty() && isOnnx(source)) {
-            var origin = new ModelCard.Origin(
-                    "unknown", source.toString(), "unknown", Optional.empty(), OptionalLong.empty(), false);
+            ModelCard.Origin origin = ModelCard.Origin.unknown(source.toString());
             given = DetectorDescription.card(model, name, origin, request.classes(), file -> beside(source, file));
         }
         if (given.isEmpty() && !request.classes().isEmpty()) {
-            throw refused(source, "no detector that FlowCut knows; " + CLASSES_MISPLACED);
+            throw missingModel(source, "no detector that FlowCut knows; " + CLASSES_MISPLACED);
         }
         ModelCard card = given.isPresent() ? given.get() : trial.describe(folder, engine, name, source.toString());
         return new Draft(folder, card.as(name, digest, !right), given.isEmpty());
@@ -228,7 +224,7 @@ public final class ModelAdder {
         try (InputStream in = files.open(file).orElse(InputStream.nullInputStream())) {
             return Json.COMPACT.readTree(in);
         } catch (IOException e) {
-            throw refused(
+            throw missingModel(
                     file,
                     "cannot be read as JSON: "
                             + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
@@ -237,7 +233,7 @@ public final class ModelAdder {
 
     /** Copies a file into a folder. */
     private Path fetch(Location file, Path folder) throws IOException {
-        try (InputStream in = files.open(file).orElseThrow(() -> refused(file, "no such file"))) {
+        try (InputStream in = files.open(file).orElseThrow(() -> missingModel(file, "no such file"))) {
             Path target = folder.resolve(file.name());
             Files.copy(in, target);
             return target;
@@ -258,7 +254,7 @@ public final class ModelAdder {
         if (request.force()) {
             return false;
         }
-        throw refused(
+        throw missingModel(
                 file,
                 expected.map(other -> "SHA-256 is " + actual + ", but " + other + " is expected; ")
                                 .orElse("no digest vouches for it; give the one that its author publishes by --sha256"
@@ -268,7 +264,7 @@ public final class ModelAdder {
 
     private static String checked(String name) {
         if (!ModelCard.isName(name)) {
-            throw refused("model " + name, "not a name of a model; give one by --name");
+            throw missingModel("model " + name, "not a name of a model; give one by --name");
         }
         return name;
     }
@@ -279,14 +275,9 @@ public final class ModelAdder {
         List<Comparison> comparisons = trial.compare(model);
         for (Comparison comparison : comparisons) {
             if (!comparison.agrees()) {
-                throw refused(
-                        request.uri(),
-                        "differs from its golden output " + comparison.output()
-                                + String.format(
-                                        Locale.ROOT,
-                                        " by %.2g, more than %.2g",
-                                        comparison.difference(),
-                                        comparison.tolerance()));
+                String by = String.format(
+                        Locale.ROOT, " by %.2g, more than %.2g", comparison.difference(), comparison.tolerance());
+                throw missingModel(request.uri(), "differs from its golden output " + comparison.output() + by);
             }
         }
         Finding finding = trial.measure(model);
@@ -295,7 +286,7 @@ public final class ModelAdder {
             finding = trial.measure(write(draft.folder(), card));
         }
         if (!finding.isRight() && !request.force()) {
-            throw refused(request.uri(), finding.text() + "; --force takes it all the same");
+            throw missingModel(request.uri(), finding.text() + "; --force takes it all the same");
         }
         if (finding.alike() && !card.alike()) {
             card = card.withAlikeTokens();
@@ -309,9 +300,5 @@ public final class ModelAdder {
     private static ModelFolder write(Path folder, ModelCard card) throws IOException {
         Files.write(folder.resolve(ModelFolder.CARD), card.json());
         return ModelFolder.open(folder);
-    }
-
-    private static FlowCutException refused(Object source, String cause) {
-        return new FlowCutException(ErrorType.MISSING_MODEL, source + ": " + cause);
     }
 }

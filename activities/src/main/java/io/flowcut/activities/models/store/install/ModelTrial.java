@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.store.install;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
@@ -20,37 +22,24 @@ import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
  * Runs a model, to see whether it does what its card says, or what to write into a card where there is none.
+ *
+ * @param device where models will run: auto, cpu, gpu or gpu:N
+ * @param flow how {@code label} will estimate flow: models are tried on images of that size
+ * @param features how it will describe tokens, likewise
  */
-public final class ModelTrial {
+public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features) {
 
     /** Of files without a card: divisible by the patches 8, 14, 16 and 28. */
-    private static final ImageSize BARE_PICTURE = new ImageSize(224, 336);
+    private static final ImageSize BARE_IMAGE = new ImageSize(224, 336);
 
     private static final int FLOW_MULTIPLE = 8;
-
-    private final String device;
-    private final FlowConfig flow;
-    private final FeaturesConfig features;
-
-    /**
-     * @param device where models will run: auto, cpu, gpu or gpu:N
-     * @param flow how {@code label} will estimate flow: models are tried on images of that size
-     * @param features how it will describe tokens, likewise
-     */
-    public ModelTrial(String device, FlowConfig flow, FeaturesConfig features) {
-        this.device = device;
-        this.flow = flow;
-        this.features = features;
-    }
 
     /**
      * What came of one golden pair.
@@ -65,20 +54,20 @@ public final class ModelTrial {
 
     /** Runs the golden pairs of a model on the CPU, one comparison each. */
     public List<Comparison> compare(ModelFolder model) {
-        List<Comparison> comparisons = new ArrayList<>();
         try (ModelRuntime runtime = new ModelRuntime(new ModelCache(model.path()), "cpu", 0)) {
             Network<TensorNetwork> network =
                     runtime.network(model.path().toString(), model.engine().djlName(), placement ->
                             (TensorNetwork) Architectures.of(model).loader().apply(model, placement));
-            model.card().goldens().forEach(golden -> {
-                List<Tensor> inputs = golden.inputs().stream()
-                        .map(input -> read(model, input))
-                        .toList();
-                double difference = difference(model, read(model, golden.output()), run(network, inputs));
-                comparisons.add(new Comparison(golden.output(), difference, golden.tolerance()));
-            });
+            return model.card().goldens().stream()
+                    .map(golden -> {
+                        List<Tensor> inputs = golden.inputs().stream()
+                                .map(input -> read(model, input))
+                                .toList();
+                        double difference = difference(model, read(model, golden.output()), run(network, inputs));
+                        return new Comparison(golden.output(), difference, golden.tolerance());
+                    })
+                    .toList();
         }
-        return comparisons;
     }
 
     /** Holds what a model computes of images, as {@code label} gives them to it, against what such a model is for. */
@@ -117,7 +106,7 @@ public final class ModelTrial {
                     folder.toString(),
                     engine.djlName(),
                     placement -> Graph.load(folder.resolve("model" + engine.suffix()), placement));
-            tokens = Optional.of(run(network, List.of(emptyPicture())));
+            tokens = Optional.of(run(network, List.of(emptyImage())));
         } catch (FlowCutException refusal) {
             // It wants two images.
             if (refusal.type() != ErrorType.BAD_MODEL) {
@@ -133,7 +122,7 @@ public final class ModelTrial {
         return new ModelCard(
                 name,
                 isFlow ? ModelCard.Kind.FLOW : ModelCard.Kind.FEATURES,
-                new ModelCard.Origin("unknown", source, "unknown", Optional.empty(), OptionalLong.empty(), false),
+                ModelCard.Origin.unknown(source),
                 "model" + engine.suffix(),
                 Optional.empty(),
                 ModelCard.Precision.FP32,
@@ -152,36 +141,35 @@ public final class ModelTrial {
                 loaded -> loaded.run(inputs).get(0));
     }
 
-    private static Tensor emptyPicture() {
-        long[] shape = {1, 3, BARE_PICTURE.height(), BARE_PICTURE.width()};
-        return new Tensor(shape, new float[3 * BARE_PICTURE.height() * BARE_PICTURE.width()]);
+    private static Tensor emptyImage() {
+        long[] shape = {1, 3, BARE_IMAGE.height(), BARE_IMAGE.width()};
+        return new Tensor(shape, new float[3 * BARE_IMAGE.height() * BARE_IMAGE.width()]);
     }
 
     /** Side of a token in pixels, with which the tokens fill the image. */
     private static int patch(Tensor tokens, int dimension, String source) {
-        for (int patch = 1; patch <= BARE_PICTURE.height(); patch++) {
-            int rows = BARE_PICTURE.height() / patch;
-            int columns = BARE_PICTURE.width() / patch;
-            if (rows * patch == BARE_PICTURE.height()
-                    && columns * patch == BARE_PICTURE.width()
+        for (int patch = 1; patch <= BARE_IMAGE.height(); patch++) {
+            int rows = BARE_IMAGE.height() / patch;
+            int columns = BARE_IMAGE.width() / patch;
+            if (rows * patch == BARE_IMAGE.height()
+                    && columns * patch == BARE_IMAGE.width()
                     && TokenNetwork.tokens(tokens, 1, rows, columns, dimension).isPresent()) {
                 return patch;
             }
         }
-        throw refused(
+        throw missingModel(
                 Path.of(source),
-                "gives " + tokens + " for an image of " + BARE_PICTURE + ", which is no grid of tokens; a network for"
+                "gives " + tokens + " for an image of " + BARE_IMAGE + ", which is no grid of tokens; a network for"
                         + " features gives (1, tokens, features) or (1, features, rows, columns)");
     }
 
     private static Tensor read(ModelFolder model, String file) {
-        NpyArray array = NpyArray.read(model.resolve(file));
-        return new Tensor(array.shape(), array.values());
+        return NpyArray.read(model.resolve(file));
     }
 
     private static double difference(ModelFolder model, Tensor expected, Tensor found) {
         if (!Arrays.equals(expected.shape(), found.shape())) {
-            throw refused(model.modelFile(), "gives " + found + ", where the golden output has " + expected);
+            throw missingModel(model.modelFile(), "gives " + found + ", where the golden output has " + expected);
         }
         double largest = 0;
         double magnitude = Double.MIN_NORMAL;
@@ -192,9 +180,5 @@ public final class ModelTrial {
             magnitude = Math.max(magnitude, Math.abs(expected.values()[i]));
         }
         return largest / magnitude;
-    }
-
-    private static FlowCutException refused(Path file, String cause) {
-        return new FlowCutException(ErrorType.MISSING_MODEL, file + ": " + cause);
     }
 }
