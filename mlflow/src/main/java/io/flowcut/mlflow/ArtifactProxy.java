@@ -50,8 +50,6 @@ final class ArtifactProxy {
     }
 
     /**
-     * Uploads a file.
-     *
      * @param folder URI of this scheme; it may name a host in place of the server
      * @param path of the file below it
      * @param alive called as the file goes; what it throws ends the upload

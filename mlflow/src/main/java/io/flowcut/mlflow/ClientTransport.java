@@ -10,17 +10,14 @@ import org.mlflow.tracking.MlflowClient;
 import org.mlflow.tracking.MlflowClientException;
 import org.mlflow.tracking.MlflowHttpException;
 
-/** The HTTP of MLflow's Java client. It has no timeouts, so a watchdog closes the client when a call reaches its deadline. */
-final class ClientTransport implements Transport {
+/**
+ * The HTTP of MLflow's Java client. It has no timeouts, so a watchdog closes the client when a call reaches its deadline.
+ *
+ * @param server gives the address, the credentials and the deadline, and makes the calls that the client gives up on
+ */
+record ClientTransport(ServerConnection server) implements Transport {
     /** Closing does nothing before the client has made its connection pool, so it is repeated. */
     private static final long REPEAT_MILLIS = 100;
-
-    private final ServerConnection server;
-
-    /** @param server gives the address, the credentials and the deadline, and makes the calls that the client gives up on */
-    ClientTransport(ServerConnection server) {
-        this.server = server;
-    }
 
     @Override
     public String send(String path, @Nullable String json) {

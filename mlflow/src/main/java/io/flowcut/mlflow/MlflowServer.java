@@ -110,7 +110,7 @@ final class MlflowServer implements AutoCloseable {
                 .entrySet().stream()
                         .map(one -> Param.newBuilder()
                                 .setKey(key(one.getKey()))
-                                .setValue(paramValue(one.getValue()))
+                                .setValue(cut(one.getValue(), PARAM_VALUE_LENGTH))
                                 .build())
                         .toList();
         inBatches(params, PARAMS_PER_BATCH, batch -> client.logBatch(run.id(), List.of(), batch, List.of()));
@@ -308,7 +308,8 @@ final class MlflowServer implements AutoCloseable {
     void logDataset(String run, TrackingEvent.DatasetLogged dataset) {
         ObjectNode described = json();
         described.put("name", key(dataset.name()));
-        described.put("digest", datasetDigest(dataset.digest()));
+        String digest = dataset.digest();
+        described.put("digest", digest.substring(0, Math.min(digest.length(), DATASET_DIGEST_LENGTH)));
         described.put("source_type", dataset.source().startsWith("s3:") ? "s3" : "local");
         described.put("source", json().put("uri", dataset.source()).toString());
         described.put("schema", "{\"mlflow_colspec\": " + dataset.columns() + "}");
@@ -382,16 +383,8 @@ final class MlflowServer implements AutoCloseable {
         return cut(key.replaceAll("[^A-Za-z0-9_\\-. /]", "_"), KEY_LENGTH);
     }
 
-    static String paramValue(String value) {
-        return cut(value, PARAM_VALUE_LENGTH);
-    }
-
     static String tagValue(String value) {
         return cut(value, TAG_VALUE_LENGTH);
-    }
-
-    static String datasetDigest(String digest) {
-        return digest.substring(0, Math.min(digest.length(), DATASET_DIGEST_LENGTH));
     }
 
     private static String cut(String text, int length) {

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Registered models, their versions, and the alias of the best one. */
-final class ModelRegistry {
+record ModelRegistry(RoutedClient client) {
     /** Alias of the best version. */
     static final String CHAMPION = "champion";
 
@@ -30,12 +30,6 @@ final class ModelRegistry {
     private static final Pattern RUN_URI = Pattern.compile("runs:/(?<run>[^/]+)(?<path>.*)");
 
     private static final Logger log = LoggerFactory.getLogger(ModelRegistry.class);
-
-    private final RoutedClient client;
-
-    ModelRegistry(RoutedClient client) {
-        this.client = client;
-    }
 
     /** The version that {@code models:/NAME@ALIAS} or {@code models:/NAME/VERSION} names now. */
     ModelVersion find(String uri) {
@@ -83,11 +77,8 @@ final class ModelRegistry {
         }
         try {
             JsonNode run = run(id);
-            String experiment = client.get(
-                            "experiments/get",
-                            Map.of(
-                                    "experiment_id",
-                                    run.at("/info/experiment_id").asText()))
+            String experimentId = run.at("/info/experiment_id").asText();
+            String experiment = client.get("experiments/get", Map.of("experiment_id", experimentId))
                     .at("/experiment/name")
                     .asText();
             return Optional.ofNullable(MlflowServer.tags(run.path("data")).get(MlflowServer.RUN_KEY_TAG))

@@ -196,7 +196,6 @@ final class ServerConnection implements Transport, AutoCloseable {
         return parse(answer).isObject();
     }
 
-    /** Fetches a file from the server. */
     void download(String what, HttpUrl source, Path file) {
         try (Response response = execute(http, request(source).build())) {
             checkAccepted(what, response);
@@ -207,7 +206,6 @@ final class ServerConnection implements Transport, AutoCloseable {
         }
     }
 
-    /** Sends a file to the server. */
     void put(String what, HttpUrl target, FileContent content) {
         Duration patience = silence.plusSeconds(content.contentLength() / STORE_SPEED);
         put(http.newBuilder().readTimeout(patience).build(), what, request(target), content);
@@ -252,16 +250,12 @@ final class ServerConnection implements Transport, AutoCloseable {
 
     private static Response executeOnce(OkHttpClient client, Request request) throws IOException {
         Call call = client.newCall(request);
-        boolean answered = false;
         try {
-            Response response = call.execute();
-            answered = true;
-            return response;
-        } finally {
-            if (!answered) {
-                // What gives the content may end it by an exception of its own; the connection is of no use then.
-                call.cancel();
-            }
+            return call.execute();
+        } catch (IOException | RuntimeException e) {
+            // What gives the content may end it by an exception of its own; the connection is of no use then.
+            call.cancel();
+            throw e;
         }
     }
 

@@ -30,7 +30,6 @@ public final class Tracking {
         this.uploader = uploader;
     }
 
-    /** Whether a server is named. */
     public boolean hasServer() {
         return environment.containsKey(URI_VARIABLE);
     }

@@ -78,14 +78,11 @@ record AnnotatedFrame(
     /** The segment with a later frame, or with itself. */
     SelectedSegment with(AnnotatedFrame later) {
         List<Segment.SegmentObject> both = new ArrayList<>();
-        objects.forEach((identity, object) -> both.add(new Segment.SegmentObject(
-                1,
-                List.of(
-                        object.masks().get(0),
-                        Objects.requireNonNull(later.objects.get(identity))
-                                .masks()
-                                .get(0)),
-                object.category())));
+        objects.forEach((identity, object) -> {
+            Rle next =
+                    Objects.requireNonNull(later.objects.get(identity)).masks().get(0);
+            both.add(new Segment.SegmentObject(1, List.of(object.masks().get(0), next), object.category()));
+        });
         return new SelectedSegment(List.of(file, later.file), new Segment(List.of(index, later.index), both));
     }
 }

@@ -149,14 +149,11 @@ final class AnnotatedSelector {
                 empty++;
             }
         }
-        FileBatches.read(
-                storage.artifacts(),
-                MEASURE,
-                List.copyOf(stills.keySet()),
-                this::measure,
-                (file, facts) -> stills.getOrDefault(file, List.of())
-                        .forEach(image -> addImage(
-                                set, file.location(), ImageFacts.of(facts), List.copyOf(labels(image)), writer)));
+        FileBatches.read(storage.artifacts(), MEASURE, List.copyOf(stills.keySet()), this::measure, (file, facts) -> {
+            for (Source image : stills.getOrDefault(file, List.of())) {
+                addImage(set, file.location(), ImageFacts.of(facts), List.copyOf(labels(image)), writer);
+            }
+        });
         if (segments == 0 && !missing.isEmpty()) {
             throw FlowCutException.badInput(
                     place.toString(),
@@ -197,17 +194,14 @@ final class AnnotatedSelector {
         for (Source source : byImage.keySet()) {
             boolean frame =
                     set.format() == LabelFormat.YTVIS && source.image().name().contains("/");
-            set.image(source.file(), source.image())
-                    .ifPresentOrElse(
-                            file -> videos.computeIfAbsent(
-                                            frame
-                                                    ? List.of(
-                                                            source.file(),
-                                                            file.location().parent())
-                                                    : source,
-                                            any -> new LinkedHashMap<>())
-                                    .put(source, file),
-                            () -> miss(set, source));
+            Optional<LabelFile> file = set.image(source.file(), source.image());
+            if (file.isPresent()) {
+                Object key =
+                        frame ? List.of(source.file(), file.get().location().parent()) : source;
+                videos.computeIfAbsent(key, any -> new LinkedHashMap<>()).put(source, file.get());
+            } else {
+                miss(set, source);
+            }
             progress.finished(++read);
         }
         return videos.values();

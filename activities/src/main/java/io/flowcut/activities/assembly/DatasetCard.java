@@ -2,64 +2,43 @@ package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.vis.VisFile;
-import io.flowcut.activities.output.Estimate;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.Provenance;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Describes a training dataset: for machines (dataset.json) and for people (README.md). */
-final class DatasetCard {
+/**
+ * Describes a training dataset: for machines (dataset.json) and for people (README.md).
+ *
+ * @param statistics values of each side of the split, by its name
+ * @param labelledBy the methods that made the labels
+ */
+record DatasetCard(
+        WriteRequest request,
+        String digest,
+        Map<String, Map<String, Object>> statistics,
+        Set<Provenance> labelledBy,
+        Reviews reviews,
+        LeftOut leftOut) {
     /** Version of the layout of dataset.json. */
     private static final int FORMAT_VERSION = 1;
 
-    private static final Map<String, String> HISTOGRAMS = histograms();
-
-    private final WriteRequest request;
-    private final String digest;
-    private final Set<Provenance> labelledBy;
-    private final Map<String, Estimate> estimates;
-    private final boolean corrected;
-    private final LeftOut leftOut;
-    private final Map<String, Map<String, Object>> statistics;
-
-    /**
-     * @param statistics values of each side of the split, by its name
-     * @param labelledBy the methods that made the labels
-     */
-    DatasetCard(
-            WriteRequest request,
-            String digest,
-            Map<String, Map<String, Object>> statistics,
-            Set<Provenance> labelledBy,
-            Reviews reviews,
-            LeftOut leftOut) {
-        estimates = reviews.estimates();
-        corrected = reviews.haveCorrections();
-        this.leftOut = leftOut;
-        this.labelledBy = labelledBy;
-        this.request = request;
-        this.digest = digest;
-        this.statistics = statistics;
-    }
-
-    private static Map<String, String> histograms() {
-        Map<String, String> titles = new LinkedHashMap<>();
-        titles.put("framesOfVideos", "Length of the videos in frames");
-        titles.put("framesBetween", "Frames from one frame of a segment to the next");
-        titles.put("objectsOfSegments", "Objects of a segment");
-        titles.put("shareOfPicture", "Share of the image that an instance covers");
-        titles.put("score", "Quality score of the instances");
-        return titles;
-    }
+    private static final List<Map.Entry<String, String>> HISTOGRAMS = List.of(
+            Map.entry("framesOfVideos", "Length of the videos in frames"),
+            Map.entry("framesBetween", "Frames from one frame of a segment to the next"),
+            Map.entry("objectsOfSegments", "Objects of a segment"),
+            Map.entry("shareOfPicture", "Share of the image that an instance covers"),
+            Map.entry("score", "Quality score of the instances"));
 
     Map<String, Object> description() {
         Map<String, Object> description = new LinkedHashMap<>();
@@ -72,8 +51,8 @@ final class DatasetCard {
                         .map(SegmentSelection::labels)
                         .sorted()
                         .toList());
-        if (!estimates.isEmpty()) {
-            description.put("estimates", estimates);
+        if (!reviews.estimates().isEmpty()) {
+            description.put("estimates", reviews.estimates());
         }
         description.put("classes", request.classes());
         description.put("config", Map.of("assembly", request.config()));
@@ -135,24 +114,18 @@ final class DatasetCard {
                 .append(" Objects are counted in each frame, and instances in each segment.\n\n")
                 .append("| | train | val |\n|---|---|---|\n");
         for (String row : List.of("videos", "frames", "objects", "segments", "instances", "meanScore")) {
-            text.append("| ")
-                    .append(row.equals("meanScore") ? "mean score" : row)
-                    .append(" | ")
-                    .append(cell("train", row));
-            text.append(" | ").append(cell("val", row)).append(" |\n");
+            text.append(row(row.equals("meanScore") ? "mean score" : row, cell("train", row), cell("val", row)));
         }
         if (!histogram("train", "classes").isEmpty()) {
             appendClasses(text);
         }
-        HISTOGRAMS.forEach((histogram, title) -> {
-            text.append("\n## ").append(title).append("\n\n| | train | val |\n|---|---|---|\n");
-            appendHistogram(text, histogram);
-        });
-        if (!estimates.isEmpty()) {
+        HISTOGRAMS.forEach(histogram -> appendHistogram(text, histogram.getKey(), histogram.getValue()));
+        if (!reviews.estimates().isEmpty()) {
             text.append(
                     "\n## Quality of the labels\n\nThese estimates are of the labels before the filters below.\n\n");
-            estimates.forEach((labels, estimate) ->
-                    text.append("- " + escaped(Location.of(labels).name()) + ": " + estimate.text() + "\n"));
+            reviews.estimates()
+                    .forEach((labels, estimate) ->
+                            text.append("- " + escaped(Location.of(labels).name()) + ": " + estimate.text() + "\n"));
         }
         text.append("\n## How it was selected\n\n");
         text.append(String.format(
@@ -182,7 +155,7 @@ final class DatasetCard {
         if (has(Provenance.Source.PROMPTS)) {
             ways.add("labels that were given as prompts");
         }
-        if (corrected) {
+        if (reviews.haveCorrections()) {
             ways.add("corrections that people made");
         }
         if (labelledBy.stream().anyMatch(Provenance::hasSupervisedNetwork)) {
@@ -208,7 +181,7 @@ final class DatasetCard {
             return given;
         }
         return given + (mixed ? "The other labels" : "The labels") + " are the output of an algorithm"
-                + (corrected ? ", where people did not correct them: " : ": ")
+                + (reviews.haveCorrections() ? ", where people did not correct them: " : ": ")
                 + methods.stream().map(DatasetCard::limit).distinct().sorted().collect(Collectors.joining("; ")) + ". ";
     }
 
@@ -232,8 +205,7 @@ final class DatasetCard {
         Map<Object, Object> val = histogram("val", "classes");
         for (VisFile.Category one : VisFile.Category.numbered(request.classes())) {
             String name = escaped(one.name());
-            text.append("| " + one.id() + " | " + name + " | " + train.get(one.name()) + " | " + val.get(one.name())
-                    + " |\n");
+            text.append(row(one.id(), name, train.get(one.name()), val.get(one.name())));
         }
     }
 
@@ -242,15 +214,19 @@ final class DatasetCard {
         return text.replaceAll("\\p{Punct}", "\\\\$0");
     }
 
-    private void appendHistogram(StringBuilder text, String histogram) {
+    private void appendHistogram(StringBuilder text, String histogram, String title) {
+        text.append("\n## " + title + "\n\n| | train | val |\n|---|---|---|\n");
         Map<Object, Object> train = histogram("train", histogram);
         Map<Object, Object> val = histogram("val", histogram);
         Map<Object, Object> classes = new LinkedHashMap<>(train);
         val.forEach(classes::putIfAbsent);
         for (Object name : classes.keySet()) {
-            text.append("| ").append(name).append(" | ").append(train.getOrDefault(name, 0L));
-            text.append(" | ").append(val.getOrDefault(name, 0L)).append(" |\n");
+            text.append(row(name, train.getOrDefault(name, 0L), val.getOrDefault(name, 0L)));
         }
+    }
+
+    private static String row(@Nullable Object... cells) {
+        return Arrays.stream(cells).map(String::valueOf).collect(Collectors.joining(" | ", "| ", " |\n"));
     }
 
     private Map<Object, Object> histogram(String side, String name) {

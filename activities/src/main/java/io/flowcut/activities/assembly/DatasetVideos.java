@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class DatasetVideos {
     private static final int DIGEST_DIGITS = 8;
 
-    private final List<DatasetVideo> videos;
+    private DatasetVideos() {}
 
     /**
      * A video of a selection, and where its segments stand.
@@ -89,7 +89,7 @@ final class DatasetVideos {
     record Source(String segments, IndexedVideo video) {}
 
     /** @param selections the videos of each selection, by the SHA-256 of its segments */
-    DatasetVideos(Map<String, List<IndexedVideo>> selections, AssemblyConfig config) {
+    static List<DatasetVideo> of(Map<String, List<IndexedVideo>> selections, AssemblyConfig config) {
         Map<String, List<Source>> byDigest = new TreeMap<>();
         selections.forEach((segments, indexed) -> {
             for (IndexedVideo video : indexed) {
@@ -120,7 +120,7 @@ final class DatasetVideos {
                     name, sources, validation.contains(sources.get(0).video().digest())));
         });
         all.sort(Comparator.comparing(DatasetVideo::name));
-        videos = List.copyOf(all);
+        return all;
     }
 
     /** The digests of the videos for validation. A dataset that has both sides keeps them; the other videos are drawn. */
@@ -157,9 +157,5 @@ final class DatasetVideos {
             wanted = Math.max(1, Math.min(wanted, digests.size() - 1));
         }
         return new HashSet<>(ranked.values().stream().limit(wanted).toList());
-    }
-
-    List<DatasetVideo> all() {
-        return videos;
     }
 }

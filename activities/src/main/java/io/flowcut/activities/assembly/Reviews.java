@@ -43,14 +43,8 @@ final class Reviews {
     /** The frames in which no object is missing. */
     List<FrameRange> complete(DatasetVideo video) {
         return video.sources().stream()
-                .flatMap(source ->
-                        complete
-                                .getOrDefault(
-                                        List.of(
-                                                source.segments(),
-                                                source.video().videoId()),
-                                        List.of())
-                                .stream())
+                .map(source -> List.of(source.segments(), source.video().videoId()))
+                .flatMap(key -> complete.getOrDefault(key, List.of()).stream())
                 .distinct()
                 .sorted(Comparator.comparingInt(FrameRange::first).thenComparingInt(FrameRange::end))
                 .toList();

@@ -9,7 +9,6 @@ import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -71,12 +70,9 @@ final class SegmentFilter {
                 return Optional.empty();
             }
         }
-        List<Segment.SegmentObject> kept = new ArrayList<>();
-        for (Segment.SegmentObject object : segment.objects()) {
-            if (passes(object, frames)) {
-                kept.add(object);
-            }
-        }
+        List<Segment.SegmentObject> kept = segment.objects().stream()
+                .filter(object -> passes(object, frames))
+                .toList();
         if (kept.isEmpty()) {
             empty++;
             return Optional.empty();

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * Selects the segments of one labelling run into the store, from its pairs of frames and its tracks. They are streamed; of a video its
  * segments' hashes are held. The selection is named by the digests of the label files and by the filters, so that it is made once.
  */
-final class SegmentSelector {
+record SegmentSelector(ArtifactStore store, LabelFiles files) {
     private static final String STEP = "select";
     /** To be raised when the selection changes for the same segments. */
     private static final int VERSION = 3;
@@ -38,14 +38,6 @@ final class SegmentSelector {
      * @param files file of each of its frames, relative to the folder of all videos
      */
     record SelectedSegment(List<String> files, Segment segment) {}
-
-    private final ArtifactStore store;
-    private final LabelFiles files;
-
-    SegmentSelector(ArtifactStore store, LabelFiles files) {
-        this.store = store;
-        this.files = files;
-    }
 
     /** Selects, or finds what an earlier call selected. */
     SegmentSelection process(SelectRequest request, StepProgress progress) {

@@ -9,6 +9,7 @@ import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /** Writes the segments of one selection to the store, video by video, and an index of where each video's segments stand. */
 final class SelectionWriter implements AutoCloseable {
@@ -20,11 +21,6 @@ final class SelectionWriter implements AutoCloseable {
     private long written;
     private long offset;
     private int segments;
-
-    /** A video, given the place of its segments. */
-    interface Placed {
-        IndexedVideo at(long offset, int segments);
-    }
 
     SelectionWriter(ArtifactStore store) {
         this.store = store;
@@ -38,10 +34,10 @@ final class SelectionWriter implements AutoCloseable {
         segments++;
     }
 
-    /** Ends the video of the segments since the last call. One without segments is left out. */
-    void endVideo(Placed video) {
+    /** Ends a video, which is made of the offset and the count of its segments. One without segments is left out. */
+    void endVideo(BiFunction<Long, Integer, IndexedVideo> video) {
         if (segments > 0) {
-            index.add(video.at(offset, segments));
+            index.add(video.apply(offset, segments));
         }
         offset = written;
         segments = 0;

@@ -10,6 +10,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
@@ -41,24 +42,13 @@ import java.util.stream.Collectors;
  * Writes selections as a dataset: train.json and val.json (YouTube-VIS, a segment each "video"), videos.jsonl (the
  * videos with their place and side of the split), statistics.json, dataset.json (digest, schema, configuration) and
  * README.md, its card. Segments are streamed; of each video one entry is held. Earlier files stay until all are written.
+ *
+ * @param labels reaches the label outputs
  */
-final class TrainingDataset {
+record TrainingDataset(ArtifactStore store, FileSystem labels) {
     private static final String DESCRIPTION = "dataset.json";
 
-    private final ArtifactStore store;
-    private final FileSystem labels;
-
-    /** @param labels reaches the label outputs */
-    TrainingDataset(ArtifactStore store, FileSystem labels) {
-        this.labels = labels;
-        this.store = store;
-    }
-
-    /**
-     * Writes the dataset.
-     *
-     * @throws FlowCutException of type BadInput when no segment passed the filters
-     */
+    /** @throws FlowCutException of type BadInput when no segment passed the filters */
     AssemblyResult write(WriteRequest request, OutputFolder output, StepProgress progress) {
         try (WorkFolder work = new WorkFolder()) {
             return write(request, output, progress, work.path());
@@ -79,14 +69,10 @@ final class TrainingDataset {
             dropped = dropped.plus(selection.dropped());
             warnings.addAll(selection.warnings());
         }
-        DatasetVideos videos = new DatasetVideos(index, request.config());
-        if (videos.all().isEmpty()) {
+        List<DatasetVideo> videos = DatasetVideos.of(index, request.config());
+        if (videos.isEmpty()) {
             throw FlowCutException.badInput(
-                    String.join(
-                            ", ",
-                            request.selections().stream()
-                                    .map(SegmentSelection::labels)
-                                    .toList()),
+                    request.selections().stream().map(SegmentSelection::labels).collect(Collectors.joining(", ")),
                     "no segment passed the filters; left out: "
                             + dropped.objects().text());
         }
@@ -97,19 +83,14 @@ final class TrainingDataset {
             warnings.add("only one video: nothing is kept for validation");
         }
         Reviews reviews = new Reviews(labels, request.selections());
-        String digest = writeFiles(request, output, segments, train, val, reviews, progress);
+        String digest = writeFiles(request, output, segments, List.of(train, val), reviews, progress);
         Dropped all = dropped.plus(train.dropped).plus(val.dropped);
         writeDescriptions(request, output, List.of(train, val), reviews, digest, all.objects());
-        return new AssemblyResult(
-                digest,
-                train.statistics.split(),
-                val.statistics.split(),
-                all,
-                warnings,
-                request.selections().stream()
-                        .map(SegmentSelection::read)
-                        .filter(line -> !line.isEmpty())
-                        .toList());
+        List<String> read = request.selections().stream()
+                .map(SegmentSelection::read)
+                .filter(line -> !line.isEmpty())
+                .toList();
+        return new AssemblyResult(digest, train.statistics.split(), val.statistics.split(), all, warnings, read);
     }
 
     private List<IndexedVideo> readIndex(ArtifactRef ref) {
@@ -125,18 +106,16 @@ final class TrainingDataset {
             WriteRequest request,
             OutputFolder output,
             VideoSegments segments,
-            Side train,
-            Side val,
+            List<Side> sides,
             Reviews reviews,
             StepProgress progress) {
-        List<Side> sides = List.of(train, val);
         output.tidy("");
         MessageDigest digest = Sha256.begin();
         try (FileSystem.Draft trainFile = output.stage("train.json");
                 FileSystem.Draft valFile = output.stage("val.json");
                 FileSystem.Draft list = output.stage("videos.jsonl")) {
-            writeSide(request, train, segments, new DigestOutputStream(trainFile.stream(), digest), progress);
-            writeSide(request, val, segments, new DigestOutputStream(valFile.stream(), digest), progress);
+            writeSide(request, sides.get(0), segments, new DigestOutputStream(trainFile.stream(), digest), progress);
+            writeSide(request, sides.get(1), segments, new DigestOutputStream(valFile.stream(), digest), progress);
             writeVideos(sides, reviews, new DigestOutputStream(list.stream(), digest));
             // It goes first and comes last: what lies beside it belongs to it.
             output.delete(DESCRIPTION);
@@ -153,25 +132,17 @@ final class TrainingDataset {
             WriteRequest request, Side side, VideoSegments segments, OutputStream out, StepProgress progress)
             throws IOException {
         String description = "FlowCut training segments of " + request.name() + ", " + side.name;
-        try (YouTubeVisWriter writer = new YouTubeVisWriter(
-                out,
-                description,
-                side.methods().stream().map(Provenance::toString).collect(Collectors.joining(", ")),
-                null,
-                request.classes())) {
+        String methods = side.methods().stream().map(Provenance::toString).collect(Collectors.joining(", "));
+        try (YouTubeVisWriter writer = new YouTubeVisWriter(out, description, methods, null, request.classes())) {
             int passed = 0;
             for (DatasetVideo video : side.videos) {
                 IndexedVideo indexed = video.video();
                 FrameCounts taken = new FrameCounts();
                 Dropped dropped = segments.forEach(video, segment -> {
-                    taken.add(segment.segment());
-                    side.statistics.add(segment.segment());
-                    writer.segment(
-                            indexed.width(),
-                            indexed.height(),
-                            segment.files(),
-                            video.name(),
-                            segment.segment().frames());
+                    Segment labels = segment.segment();
+                    taken.add(labels);
+                    side.statistics.add(labels);
+                    writer.segment(indexed.width(), indexed.height(), segment.files(), video.name(), labels.frames());
                 });
                 side.statistics.add(indexed, taken);
                 side.dropped = side.dropped.plus(dropped);
@@ -179,10 +150,7 @@ final class TrainingDataset {
             }
             long[] number = new long[1];
             for (DatasetVideo video : side.videos) {
-                segments.forEach(video, segment -> {
-                    number[0]++;
-                    writer.objects(number[0], segment.segment());
-                });
+                segments.forEach(video, segment -> writer.objects(++number[0], segment.segment()));
                 progress.finished(++passed);
             }
         }
@@ -225,13 +193,9 @@ final class TrainingDataset {
         Map<String, Map<String, Object>> statistics = new LinkedHashMap<>();
         sides.forEach(side -> statistics.put(side.name, side.statistics.values(request.classes())));
         output.write("statistics.json", Json.readable(statistics));
-        DatasetCard card = new DatasetCard(
-                request,
-                digest,
-                statistics,
-                sides.stream().flatMap(side -> side.methods().stream()).collect(Collectors.toSet()),
-                reviews,
-                leftOut);
+        Set<Provenance> methods =
+                sides.stream().flatMap(side -> side.methods().stream()).collect(Collectors.toSet());
+        DatasetCard card = new DatasetCard(request, digest, statistics, methods, reviews, leftOut);
         output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));
         output.write(DESCRIPTION, Json.readable(card.description()));
     }
@@ -242,9 +206,9 @@ final class TrainingDataset {
         private final SplitStatistics statistics = new SplitStatistics();
         private Dropped dropped = Dropped.NONE;
 
-        Side(String name, DatasetVideos all) {
+        Side(String name, List<DatasetVideo> all) {
             this.name = name;
-            videos = all.all().stream()
+            videos = all.stream()
                     .filter(video -> video.validation() == name.equals("val"))
                     .toList();
         }

@@ -37,17 +37,11 @@ import java.util.function.Predicate;
  * Reads the segments of a dataset's videos from local files of the selections. Where several label outputs hold one video, or one output holds
  * it under several ids, each frame is taken from one of them: that with the most objects that people gave or checked, and of equal ones that
  * with the higher mean score in the video. Masks are never held, only some numbers for each frame of one video.
+ *
+ * @param files local file of each selection's segments, by their SHA-256
  */
-final class VideoSegments {
-    private final Map<String, Path> files;
-    private final AssemblyConfig config;
-    private final ObjectReader reader = Json.COMPACT.readerFor(SelectedSegment.class);
-
-    /** @param files local file of each selection's segments, by their SHA-256 */
-    VideoSegments(Map<String, Path> files, AssemblyConfig config) {
-        this.files = Map.copyOf(files);
-        this.config = config;
-    }
+record VideoSegments(Map<String, Path> files, AssemblyConfig config) {
+    private static final ObjectReader READER = Json.COMPACT.readerFor(SelectedSegment.class);
 
     /** Is told one segment after the other. */
     interface Visitor {
@@ -172,7 +166,7 @@ final class VideoSegments {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             channel.position(video.offset());
             InputStream in = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16);
-            try (MappingIterator<SelectedSegment> segments = reader.readValues(in)) {
+            try (MappingIterator<SelectedSegment> segments = READER.readValues(in)) {
                 for (int i = 0; i < video.segments(); i++) {
                     if (!segments.hasNextValue()) {
                         throw FlowCutException.storage(

@@ -50,13 +50,11 @@ public final class ClassEmbeddings {
         ClassDefinitions definitions = ClassDefinitions.read(store, definitions());
         if (encoder instanceof TextEncoder text) {
             addPhrases(text, definitions.classes(), true);
-            addPhrases(
-                    text,
-                    ClassNames.split(config.background()).stream()
-                            .filter(phrase -> !phrase.isEmpty())
-                            .map(ClassDefinitions.Definition::of)
-                            .toList(),
-                    false);
+            List<ClassDefinitions.Definition> background = ClassNames.split(config.background()).stream()
+                    .filter(phrase -> !phrase.isEmpty())
+                    .map(ClassDefinitions.Definition::of)
+                    .toList();
+            addPhrases(text, background, /* wanted= */ false);
         } else if (!definitions.examples().isEmpty()) {
             addExamples(definitions.examples(), Set.copyOf(definitions.names()));
         }
@@ -82,23 +80,18 @@ public final class ClassEmbeddings {
     }
 
     private void addExamples(List<ClassDefinitions.Example> examples, Set<String> classes) {
-        groups.add(new Group(
-                key(
-                        "examples",
-                        examples.stream()
-                                .map(example -> example.crop().sha256())
-                                .toList()),
-                examples.stream().map(ClassDefinitions.Example::name).toList(),
-                classes::contains,
-                progress -> {
-                    List<Embedding> embeddings = new ArrayList<>();
-                    for (ClassDefinitions.Example example : examples) {
-                        embeddings.add(encoder.embed(
-                                List.of(CropFiles.decode(example.crop().uri(), store.read(example.crop())))));
-                        progress.finished(0);
-                    }
-                    return new Embedded(embeddings, 0);
-                }));
+        List<String> crops = examples.stream().map(one -> one.crop().sha256()).toList();
+        List<String> names =
+                examples.stream().map(ClassDefinitions.Example::name).toList();
+        groups.add(new Group(key("examples", crops), names, classes::contains, progress -> {
+            List<Embedding> embeddings = new ArrayList<>();
+            for (ClassDefinitions.Example example : examples) {
+                embeddings.add(
+                        encoder.embed(List.of(CropFiles.decode(example.crop().uri(), store.read(example.crop())))));
+                progress.finished(0);
+            }
+            return new Embedded(embeddings, 0);
+        }));
     }
 
     private StepKey key(String kind, List<String> inputs) {
@@ -107,7 +100,6 @@ public final class ClassEmbeddings {
         return StepKey.of(kind, VERSION).input(encoder.identity()).input(digest.hex());
     }
 
-    /** Whether all are stored. */
     public boolean areStored() {
         return groups.stream().allMatch(group -> store.has(group.key().hex()));
     }

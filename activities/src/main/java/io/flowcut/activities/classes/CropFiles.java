@@ -21,7 +21,6 @@ public final class CropFiles {
 
     private CropFiles() {}
 
-    /** A PNG file. */
     public static byte[] encode(ObjectCrop crop) {
         int side = ObjectCrop.SIDE;
         int[] colours = crop.image().buffered().getRGB(0, 0, side, side, null, 0, side);

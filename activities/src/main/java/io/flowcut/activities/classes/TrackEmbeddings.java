@@ -1,5 +1,6 @@
 package io.flowcut.activities.classes;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
@@ -85,7 +86,6 @@ public final class TrackEmbeddings {
                 .toList();
     }
 
-    /** Whether all are stored. */
     public boolean areStored() {
         return missing().findAny().isEmpty();
     }
@@ -99,8 +99,7 @@ public final class TrackEmbeddings {
         List<Keyed> missing = missing()
                 .sorted(Comparator.comparingInt(track -> track.views().get(0).frame()))
                 .toList();
-        for (int first = 0; first < missing.size(); first += BATCH) {
-            List<Keyed> batch = missing.subList(first, Math.min(missing.size(), first + BATCH));
+        for (List<Keyed> batch : Lists.partition(missing, BATCH)) {
             Map<Keyed, List<ObjectCrop>> crops = crops(batch, video, progress);
             List<Embedding> embeddings =
                     encoder.embedEach(batch.stream().map(crops::get).toList());

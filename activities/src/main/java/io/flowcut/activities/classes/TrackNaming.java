@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Gives the tracks of a video their classes from stored embeddings, and leaves out those that have none. It runs no network. */
-public final class TrackNaming {
+public record TrackNaming(ArtifactStore store, PipelineConfig config) {
 
     private static final String STEP = "classes";
 
@@ -32,9 +32,6 @@ public final class TrackNaming {
 
     /** What is added to the key for each artifact of a result. */
     private static final List<String> PARTS = List.of(".tracks", ".segments", ".embeddings");
-
-    private final ArtifactStore store;
-    private final PipelineConfig config;
 
     /** What is stored under the step's key. */
     private record Named(
@@ -46,11 +43,6 @@ public final class TrackNaming {
             ArtifactRef embeddings,
             int leftOut) {}
 
-    public TrackNaming(ArtifactStore store, PipelineConfig config) {
-        this.store = store;
-        this.config = config;
-    }
-
     /**
      * Names the tracks by text or by example. Tracks that are to be clustered all stay, without a name so far.
      *
@@ -59,9 +51,9 @@ public final class TrackNaming {
     public VideoResult process(VideoResult video, Encoder encoder) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             ClassEmbeddings classes = new ClassEmbeddings(store, config.classes(), encoder);
-            List<ArtifactRef> tracks = new TrackEmbeddings(store, video, encoder).stored();
+            TrackEmbeddings tracks = new TrackEmbeddings(store, video, encoder);
             List<ArtifactRef> sources = Stream.of(
-                            List.of(video.tracks(), classes.definitions()), classes.stored(), tracks)
+                            List.of(video.tracks(), classes.definitions()), classes.stored(), tracks.stored())
                     .flatMap(List::stream)
                     .toList();
             StepKey plain = key(STEP, video)
@@ -71,13 +63,7 @@ public final class TrackNaming {
                     ? plain.input("keep classes " + config.plan().keepsClasses() + ", ids " + keepsIds())
                     : plain;
             Optional<ArtifactRef> known = find(key);
-            ArtifactRef named = known.orElseGet(() -> compute(
-                    key,
-                    video,
-                    tracks.stream()
-                            .map(track -> StoredJson.read(store, track, Embedding.class))
-                            .toList(),
-                    classes.classifier()));
+            ArtifactRef named = known.orElseGet(() -> compute(key, video, tracks.read(), classes.classifier()));
             ModelUse model = encoder.model();
             return result(video, named, model.name(), classes.definitions(), sources)
                     .after(stats(STEP, video, known, time).with(List.of(model)));
@@ -130,18 +116,16 @@ public final class TrackNaming {
         List<Track> tracks = new ArrayList<>();
         List<Embedding> kept = new ArrayList<>();
         for (int i = 0; i < found.size(); i++) {
+            Track track = found.get(i);
             Embedding embedding = embeddings.get(i);
-            Optional<TrackClass> named = Optional.ofNullable(found.get(i).named())
+            Optional<TrackClass> named = Optional.ofNullable(track.named())
                     .filter(given -> config.plan().keepsClasses())
                     .or(() -> classifier.classify(embedding));
             if (named.isPresent() || keepsUnnamed()) {
                 // Ids stay consecutive, since a palette PNG has room for few.
-                tracks.add(new Track(
-                        keepsIds() ? found.get(i).id() : tracks.size() + 1,
-                        found.get(i).score(),
-                        found.get(i).masks(),
-                        named.orElse(null)));
-                kept.add(embeddings.get(i));
+                int id = keepsIds() ? track.id() : tracks.size() + 1;
+                tracks.add(new Track(id, track.score(), track.masks(), named.orElse(null)));
+                kept.add(embedding);
             }
         }
         VideoResult replaced = VideoTracks.replace(store, video, tracks, config.matching(), Optional.empty());

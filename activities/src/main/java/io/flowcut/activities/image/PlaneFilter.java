@@ -1,5 +1,6 @@
 package io.flowcut.activities.image;
 
+import io.flowcut.activities.objects.BinaryMask;
 import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.IntPointer;
@@ -59,6 +60,28 @@ public final class PlaneFilter implements AutoCloseable {
             opencv_imgproc.resize(source, target, size, 0, 0, how);
         }
         return get(target, newWidth * newHeight * channels);
+    }
+
+    /** The share of each new pixel that a mask covers. */
+    public float[] resize(BinaryMask mask, int newWidth, int newHeight) {
+        float[] inside = new float[mask.pixels().length];
+        for (int i = 0; i < inside.length; i++) {
+            inside[i] = mask.pixels()[i];
+        }
+        return resize(inside, mask.width(), mask.height(), 1, newWidth, newHeight);
+    }
+
+    /** A mask that is grown by a square which reaches so many pixels to each side. */
+    public static byte[] dilate(byte[] inside, int width, int height, int reach) {
+        byte[] grown = new byte[inside.length];
+        try (Mat region = new Mat(height, width, opencv_core.CV_8U);
+                Size size = new Size(2 * reach + 1, 2 * reach + 1);
+                Mat square = opencv_imgproc.getStructuringElement(opencv_imgproc.MORPH_RECT, size)) {
+            region.data().put(inside);
+            opencv_imgproc.dilate(region, region, square);
+            region.data().get(grown);
+        }
+        return grown;
     }
 
     /** For each pixel its 4-connected region of those that are not 0, from 1 on; 0 where it is in none. */

@@ -30,12 +30,12 @@ import io.flowcut.workflows.training.Validation;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/** The steps of a training as Temporal activities. Models are validated once: the store keeps the figures. */
+/** The steps of a training as Temporal activities. Models are validated once: the store keeps the metrics. */
 public final class TrainingActivitiesImpl implements TrainingActivities {
-    /** To be raised when the same model gets other figures. */
+    /** To be raised when the same model gets other metrics. */
     private static final int VALIDATION_VERSION = 1;
 
-    private static final String FIGURES = "application/vnd.flowcut.validation+json";
+    private static final String METRICS = "application/vnd.flowcut.validation+json";
 
     private final ArtifactStore store;
     private final TrainingBackend backend;
@@ -89,16 +89,16 @@ public final class TrainingActivitiesImpl implements TrainingActivities {
     }
 
     private Validation validate(ValidationRequest request, String key, Runnable alive) {
-        Validation figures = withModel(
+        Validation metrics = withModel(
                 request.model(), model -> backend.validate(model, request.data().uri(), request.config(), alive));
         Validation timed = new Validation(
                 request.step(),
                 System.currentTimeMillis(),
-                figures.ap50(),
-                figures.ap(),
-                figures.segments(),
-                figures.samples());
-        store.link(key, store.put(FIGURES, Json.bytes(timed)));
+                metrics.ap50(),
+                metrics.ap(),
+                metrics.segments(),
+                metrics.samples());
+        store.link(key, store.put(METRICS, Json.bytes(timed)));
         return timed;
     }
 

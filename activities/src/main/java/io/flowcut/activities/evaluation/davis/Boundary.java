@@ -2,6 +2,8 @@ package io.flowcut.activities.evaluation.davis;
 
 import io.flowcut.activities.objects.LabelMap;
 import java.util.Arrays;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.opencv.global.opencv_core;
@@ -31,8 +33,10 @@ record Boundary(int[] pixels, byte[] near) {
         int width = map.width();
         int height = map.height();
         byte[] pixels = map.labels();
-        int[][] found = new int[labels + 1][0];
-        int[] lengths = new int[labels + 1];
+        IntStream.Builder[] found =
+                Stream.generate(IntStream::builder).limit(labels + 1).toArray(IntStream.Builder[]::new);
+        int[] last = new int[labels + 1];
+        Arrays.fill(last, -1);
         for (int y = 0, i = 0; y < height; y++) {
             int below = y < height - 1 ? width : 0;
             for (int x = 0; x < width; x++, i++) {
@@ -43,29 +47,17 @@ record Boundary(int[] pixels, byte[] near) {
                     // A label that one of the four pixels has and another lacks changes sides here.
                     for (int other : new int[] {i, i + beside, i + below, i + below + beside}) {
                         int label = pixels[other] & 0xff;
-                        if (label > 0 && label <= labels) {
-                            add(i, label, found, lengths);
+                        if (label > 0 && label <= labels && last[label] != i) {
+                            found[label].add(i);
+                            last[label] = i;
                         }
                     }
                 }
             }
         }
-        Boundary[] boundaries = new Boundary[labels + 1];
-        for (int label = 0; label <= labels; label++) {
-            boundaries[label] = of(Arrays.copyOf(found[label], lengths[label]), width, height);
-        }
-        return boundaries;
-    }
-
-    private static void add(int pixel, int label, int[][] found, int[] lengths) {
-        int length = lengths[label];
-        if (length == 0 || found[label][length - 1] != pixel) {
-            if (length == found[label].length) {
-                found[label] = Arrays.copyOf(found[label], Math.max(256, 2 * length));
-            }
-            found[label][length] = pixel;
-            lengths[label]++;
-        }
+        return Arrays.stream(found)
+                .map(one -> of(one.build().toArray(), width, height))
+                .toArray(Boundary[]::new);
     }
 
     private static Boundary of(int[] pixels, int width, int height) {

@@ -19,13 +19,12 @@ import java.util.stream.IntStream;
  * Scores masks as the official evaluator of DAVIS 2017 does. The true objects of a sequence are those that its first
  * frame's labels count up to. Every frame of the truth needs a file. One
  * pair of images a processor is in memory.
+ *
+ * @param maxProposals the highest label that a found object of the unsupervised task may have, to 254
  */
-public final class DavisEvaluator {
+public record DavisEvaluator(Task task, int maxProposals) {
     /** The most found objects that the unsupervised challenge takes. */
     public static final int MAX_PROPOSALS = 20;
-
-    private final Task task;
-    private final int maxProposals;
 
     /** How found objects are given to true ones, and which frames count. */
     public enum Task {
@@ -38,17 +37,9 @@ public final class DavisEvaluator {
         SEMI_SUPERVISED
     }
 
-    /** @param maxProposals the highest label that a found object of the unsupervised task may have, to 254 */
-    public DavisEvaluator(Task task, int maxProposals) {
-        this.task = task;
-        this.maxProposals = maxProposals;
-    }
-
     private record Frame(int width, int height, int proposals, FrameScores scores) {}
 
     /**
-     * Scores the sequences.
-     *
      * @param found folder that holds a folder for each sequence, with an image named as each of its frames
      * @throws FlowCutException of type BadInput when an image is missing, unreadable or of another size than its truth,
      *     or holds a label that is too high

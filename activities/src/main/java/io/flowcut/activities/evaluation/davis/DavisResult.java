@@ -1,6 +1,5 @@
 package io.flowcut.activities.evaluation.davis;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,9 +44,7 @@ public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
 
     /** Means over the objects of all sequences, under their official names. */
     public Map<String, Double> metrics() {
-        List<Subject> all = new ArrayList<>();
-        sequences.forEach(sequence -> all.addAll(sequence.objects()));
-        return metrics(all);
+        return metrics(sequences.stream().flatMap(one -> one.objects().stream()).toList());
     }
 
     /** Means over objects, under their official names. */
@@ -80,10 +77,8 @@ public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
 
         /** The statistics of one object, from the measure in each frame, at least one. */
         static Statistics of(List<Double> values) {
-            int above = 0;
-            for (double value : values) {
-                above += value > RECALL_THRESHOLD ? 1 : 0;
-            }
+            long above =
+                    values.stream().filter(value -> value > RECALL_THRESHOLD).count();
             double decay = mean(values, 0, border(1, values.size()))
                     - mean(values, border(3, values.size()), values.size() - 1);
             return new Statistics(mean(values, 0, values.size() - 1), (double) above / values.size(), decay);

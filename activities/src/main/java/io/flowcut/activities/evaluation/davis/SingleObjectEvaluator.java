@@ -31,7 +31,6 @@ public final class SingleObjectEvaluator {
             this.title = title;
         }
 
-        /** What people call it. */
         public String title() {
             return title;
         }
@@ -61,8 +60,6 @@ public final class SingleObjectEvaluator {
     private record Frame(FrameScores tracks, FrameScores together) {}
 
     /**
-     * Scores a sequence.
-     *
      * @param found folder of palette PNGs with the same names
      * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when an image is missing, unreadable or of
      *     another size than its truth, or no frame counts

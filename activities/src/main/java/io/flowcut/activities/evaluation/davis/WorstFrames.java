@@ -26,11 +26,7 @@ import java.util.stream.IntStream;
 public final class WorstFrames {
     private record Cell(Clip clip, String frame, double region) {}
 
-    /**
-     * The sheet as a PNG file.
-     *
-     * @param found folder of the found masks, with a folder for each sequence
-     */
+    /** @param found folder of the found masks, with a folder for each sequence */
     public byte[] process(List<Sequence> sequences, Path found) {
         List<Cell> cells = new ArrayList<>();
         for (Sequence sequence : sequences) {

@@ -64,7 +64,6 @@ final class Hota {
         return shared;
     }
 
-    /** Adds another sequence. */
     void add(Hota other) {
         detections += other.detections;
         for (int t = 0; t < THRESHOLDS; t++) {

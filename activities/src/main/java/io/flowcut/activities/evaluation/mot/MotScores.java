@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -61,14 +62,10 @@ public final class MotScores {
         Set<Pair> current = Set.of();
         for (List<Overlap> frame : sequence.frames()) {
             Set<Pair> before = current;
-            current = Overlaps.match(
-                            frame,
-                            one -> one.iou() < Overlaps.SAME - Overlaps.EPSILON
-                                    ? 0
-                                    : one.iou() + (before.contains(one.pair()) ? CONTINUED : 0))
-                    .stream()
-                    .map(Overlap::pair)
-                    .collect(Collectors.toSet());
+            ToDoubleFunction<Overlap> gain = one -> one.iou() < Overlaps.SAME - Overlaps.EPSILON
+                    ? 0
+                    : one.iou() + (before.contains(one.pair()) ? CONTINUED : 0);
+            current = Overlaps.match(frame, gain).stream().map(Overlap::pair).collect(Collectors.toSet());
             for (Pair pair : current) {
                 Long last = lastTrack.put(pair.object(), pair.track());
                 switches += last != null && last != pair.track() ? 1 : 0;

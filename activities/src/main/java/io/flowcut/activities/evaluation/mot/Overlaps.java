@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /** All that the metrics know of a sequence: which objects and tracks each frame has, and the IoU of those that overlap. */
 final class Overlaps {
@@ -70,12 +71,9 @@ final class Overlaps {
             cost[row[i]][column[i]] = -gain.applyAsDouble(useful.get(i));
         }
         int[] partner = HungarianAssignment.solve(cost);
-        List<Overlap> matches = new ArrayList<>();
-        for (int i = 0; i < row.length; i++) {
-            if (partner[row[i]] == column[i]) {
-                matches.add(useful.get(i));
-            }
-        }
-        return matches;
+        return IntStream.range(0, row.length)
+                .filter(i -> partner[row[i]] == column[i])
+                .mapToObj(useful::get)
+                .toList();
     }
 }

@@ -55,11 +55,9 @@ public record ApMetrics(
 
     private static List<PrecisionCurve> curves(
             List<Integer> categories, Curves curves, Thresholds.Area range, int maxResults) {
-        List<PrecisionCurve> found = new ArrayList<>();
-        for (int category : categories) {
-            curves.of(category, range, maxResults).ifPresent(found::add);
-        }
-        return found;
+        return categories.stream()
+                .flatMap(category -> curves.of(category, range, maxResults).stream())
+                .toList();
     }
 
     private static double precision(List<PrecisionCurve> curves, int from, int to) {

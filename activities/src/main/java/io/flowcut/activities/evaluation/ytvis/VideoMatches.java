@@ -71,12 +71,10 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
                 .sorted(Comparator.comparing(g -> ignore[g]))
                 .mapToInt(Integer::intValue)
                 .toArray();
-        double[] scores = new double[results.size()];
+        double[] scores =
+                results.stream().mapToDouble(one -> one.entry().score()).toArray();
         int[] matched = new int[results.size()];
         int[] ignored = new int[results.size()];
-        for (int d = 0; d < scores.length; d++) {
-            scores[d] = results.get(d).entry().score();
-        }
         for (int t = 0; t < Thresholds.IOU.size(); t++) {
             boolean[] taken = new boolean[ignore.length];
             for (int d = 0; d < scores.length; d++) {

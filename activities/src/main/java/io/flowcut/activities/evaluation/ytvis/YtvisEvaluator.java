@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Average precision of video instance segmentation: L. Yang, Y. Fan, N. Xu, "Video Instance Segmentation" (ICCV 2019),
@@ -40,29 +41,23 @@ public final class YtvisEvaluator {
 
     private record Key(int category, Thresholds.Area range) {}
 
-    /**
-     * Scores results.
-     *
-     * @throws FlowCutException of type BadInput with the JSON path when a mask is malformed
-     */
+    /** @throws FlowCutException of type BadInput with the JSON path when a mask is malformed */
     public Result evaluate(VisFile truth, VisFile results) {
         Map<Long, List<VisFile.Entry>> truths = truth.byVideo();
         Map<Long, List<VisFile.Entry>> found = results.byVideo();
         List<Integer> categories = List.copyOf(new TreeSet<>(truth.categories().keySet()));
         List<VisFile.Video> videos = new ArrayList<>(truth.videos().values());
         videos.sort(Comparator.comparingLong(VisFile.Video::id));
-        Map<Key, List<VideoMatches>> matches = new HashMap<>();
-        videos.parallelStream()
+        Map<Key, List<VideoMatches>> matches = videos.parallelStream()
                 .map(video -> video(
                         video,
                         truth,
                         truths.getOrDefault(video.id(), List.of()),
                         results,
                         found.getOrDefault(video.id(), List.of())))
-                .toList()
-                .forEach(
-                        video -> video.forEach((key, match) -> matches.computeIfAbsent(key, unused -> new ArrayList<>())
-                                .add(match)));
+                .flatMap(video -> video.entrySet().stream())
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
         ApMetrics.Curves curves = (category, range, most) ->
                 PrecisionCurve.of(matches.getOrDefault(new Key(category, range), List.of()), most);
         Map<Integer, ApMetrics> perCategory = new LinkedHashMap<>();

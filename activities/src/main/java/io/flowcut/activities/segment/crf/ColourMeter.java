@@ -14,8 +14,8 @@ public final class ColourMeter {
     private ColourMeter() {}
 
     /** Three bytes for each pixel of a box. */
-    public static byte[] lab(RgbImage picture, Box box) {
-        byte[] colours = box.cut(picture.pixels(), picture.width(), 3);
+    public static byte[] lab(RgbImage image, Box box) {
+        byte[] colours = box.cut(image.pixels(), image.width(), 3);
         try (BytePointer pixels = new BytePointer(colours);
                 Mat source = new Mat(box.height(), box.width(), opencv_core.CV_8UC3, pixels);
                 Mat target = new Mat()) {
@@ -26,9 +26,9 @@ public final class ColourMeter {
     }
 
     /** The colours of a mask of the image's size, which is not empty. */
-    public static ColourHistogram process(RgbImage picture, BinaryMask mask) {
+    public static ColourHistogram process(RgbImage image, BinaryMask mask) {
         Box box = mask.box().orElseThrow();
-        byte[] lab = lab(picture, box);
+        byte[] lab = lab(image, box);
         byte[] pixels = mask.cut(box).pixels();
         int[] counts = new int[ColourHistogram.BINS];
         for (int i = 0; i < pixels.length; i++) {

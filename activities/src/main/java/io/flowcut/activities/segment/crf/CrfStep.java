@@ -28,7 +28,7 @@ public final class CrfStep implements FrameStep<CrfStep.Input> {
     private final long bytes;
     private final FrameObjectsCodec codec = new FrameObjectsCodec();
 
-    public record Input(int frame, List<FrameObject> masks, Optional<RgbImage> picture) {}
+    public record Input(int frame, List<FrameObject> masks, Optional<RgbImage> image) {}
 
     /**
      * @param source closed with this
@@ -70,15 +70,11 @@ public final class CrfStep implements FrameStep<CrfStep.Input> {
     }
 
     private FrameObjects refine(Input input) {
-        return new FrameObjects(
-                input.frame(),
-                video.width(),
-                video.height(),
-                input.picture()
-                        .map(picture -> refiner.apply(picture, input.masks()).stream()
-                                .map(mask -> mask.resized(video.width(), video.height()))
-                                .toList())
-                        .orElse(List.of()));
+        List<FrameObject> masks = input.image().stream()
+                .flatMap(image -> refiner.apply(image, input.masks()).stream())
+                .map(mask -> mask.resized(video.width(), video.height()))
+                .toList();
+        return new FrameObjects(input.frame(), video.width(), video.height(), masks);
     }
 
     @Override

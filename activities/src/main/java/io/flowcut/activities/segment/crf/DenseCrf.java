@@ -1,16 +1,13 @@
 package io.flowcut.activities.segment.crf;
 
+import com.google.common.collect.Lists;
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.config.CrfConfig;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.bytedeco.javacpp.BytePointer;
-import org.bytedeco.opencv.global.opencv_core;
-import org.bytedeco.opencv.global.opencv_imgproc;
-import org.bytedeco.opencv.opencv_core.Mat;
-import org.bytedeco.opencv.opencv_core.Size;
+import java.util.stream.IntStream;
 
 /**
  * Refinement of masks by a fully connected CRF with a Gaussian and a bilateral kernel: Krähenbühl and Koltun, "Efficient
@@ -113,12 +110,9 @@ public final class DenseCrf {
         }
         kernels.get(kernels.size() - 1)
                 .build((from, to, into) -> place(from, to, into, colours), points, config.bilateralCompat());
-        List<RefinedMask> refined = new ArrayList<>(masks.size());
-        for (int from = 0; from < masks.size(); from += LatticeKernel.MOST_CHANNELS) {
-            int to = Math.min(from + LatticeKernel.MOST_CHANNELS, masks.size());
-            refined.addAll(infer(masks.subList(from, to)));
-        }
-        return refined;
+        return Lists.partition(masks, LatticeKernel.MOST_CHANNELS).stream()
+                .flatMap(some -> infer(some).stream())
+                .toList();
     }
 
     private void prepare(int newWidth, int newHeight) {
@@ -142,20 +136,13 @@ public final class DenseCrf {
 
     /** The pixels within reach of the masks; not 0 is inside. */
     private byte[] around() {
-        byte[] near = taken.clone();
         if (reach == Double.POSITIVE_INFINITY) {
-            Arrays.fill(near, (byte) 1);
-            return near;
+            byte[] all = new byte[taken.length];
+            Arrays.fill(all, (byte) 1);
+            return all;
         }
-        int side = 2 * (int) (reach * deviation(config.bilateralSxy(), Math.max(width, height))) + 1;
-        try (BytePointer bytes = new BytePointer(near);
-                Mat region = new Mat(height, width, opencv_core.CV_8U, bytes);
-                Size size = new Size(side, side);
-                Mat square = opencv_imgproc.getStructuringElement(opencv_imgproc.MORPH_RECT, size)) {
-            opencv_imgproc.dilate(region, region, square);
-            bytes.get(near);
-        }
-        return near;
+        double far = deviation(config.bilateralSxy(), Math.max(width, height));
+        return PlaneFilter.dilate(taken, width, height, (int) (reach * far));
     }
 
     /** Lists the pixels of a region, tile by tile. */
@@ -248,11 +235,9 @@ public final class DenseCrf {
                 last = Math.min(last, iteration + 1);
             }
         }
-        List<RefinedMask> refined = new ArrayList<>(channels);
-        for (int channel = 0; channel < channels; channel++) {
-            refined.add(result(masks.get(channel), channel, channels));
-        }
-        return refined;
+        return IntStream.range(0, channels)
+                .mapToObj(channel -> result(masks.get(channel), channel, channels))
+                .toList();
     }
 
     /** Labels the points of a block anew; returns how many labels changed. */

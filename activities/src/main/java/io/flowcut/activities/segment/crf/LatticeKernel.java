@@ -67,15 +67,11 @@ interface LatticeKernel {
             int i = start;
             for (int p = 0; p < count; p++) {
                 float v0 = points[p];
-                add(values, slots[i], weights[i], v0);
-                add(values, slots[i + 1], weights[i + 1], v0);
-                add(values, slots[i + 2], weights[i + 2], v0);
+                values[slots[i]] += weights[i] * v0;
+                values[slots[i + 1]] += weights[i + 1] * v0;
+                values[slots[i + 2]] += weights[i + 2] * v0;
                 i += step;
             }
-        }
-
-        private static void add(float[] values, int at, float weight, float v0) {
-            values[at] += weight * v0;
         }
 
         @Override

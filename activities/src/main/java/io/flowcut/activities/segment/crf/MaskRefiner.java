@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment.crf;
 
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
@@ -57,19 +58,17 @@ public final class MaskRefiner {
     private record Candidate(FrameObject source, float[] probability) {}
 
     /**
-     * Refines the masks of one frame.
-     *
      * @param proposals its objects, on any grid
      * @return the masks that are left, disjoint, in the order of {@code proposals}
      */
     public List<FrameObject> process(RgbImage frame, List<FrameObject> proposals) {
-        WorkingSize size = config.enabled() ? WorkingSize.of(frame, config.maxSide()) : WorkingSize.own(frame);
+        FrameSize size = workingSize(frame);
         try (PlaneFilter filter = new PlaneFilter()) {
             List<Candidate> candidates = new ArrayList<>();
             List<BinaryMask> likely = new ArrayList<>();
             for (FrameObject proposal : proposals) {
                 if (proposal.score() > config.minScore()) {
-                    float[] soft = upsample(proposal.mask().decode(), size, filter);
+                    float[] soft = filter.resize(proposal.mask().decode(), size.width(), size.height());
                     BinaryMask mask = BinaryMask.likely(soft, size.width(), size.height());
                     if (mask.box().isPresent()) {
                         candidates.add(new Candidate(proposal, soft));
@@ -78,18 +77,18 @@ public final class MaskRefiner {
                 }
             }
             if (config.enabled() && !candidates.isEmpty()) {
-                candidates = refine(size.bring(frame), candidates, likely);
+                candidates = refine(frame.resized(size.width(), size.height()), candidates, likely);
             }
             return assign(frame, size, candidates, filter);
         }
     }
 
-    private static float[] upsample(BinaryMask mask, WorkingSize size, PlaneFilter filter) {
-        float[] grid = new float[mask.pixels().length];
-        for (int i = 0; i < grid.length; i++) {
-            grid[i] = mask.pixels()[i];
-        }
-        return filter.resize(grid, mask.width(), mask.height(), 1, size.width(), size.height());
+    /** The frame's own size, or one that is reduced until the longer side is {@code crf.maxSide}. */
+    private FrameSize workingSize(RgbImage frame) {
+        int longest = Math.max(frame.width(), frame.height());
+        double scale = config.enabled() ? Math.min(1, (double) config.maxSide() / longest) : 1;
+        return new FrameSize((int) Math.max(1, Math.round(frame.width() * scale)), (int)
+                Math.max(1, Math.round(frame.height() * scale)));
     }
 
     private List<Candidate> refine(RgbImage image, List<Candidate> candidates, List<BinaryMask> likely) {
@@ -105,7 +104,7 @@ public final class MaskRefiner {
     }
 
     /** Gives each pixel of the frame to one mask; works on one mask at a time, since frames may be large. */
-    private List<FrameObject> assign(RgbImage frame, WorkingSize size, List<Candidate> candidates, PlaneFilter filter) {
+    private List<FrameObject> assign(RgbImage frame, FrameSize size, List<Candidate> candidates, PlaneFilter filter) {
         if (candidates.isEmpty()) {
             return List.of();
         }
@@ -117,7 +116,7 @@ public final class MaskRefiner {
         List<Box> boxes = new ArrayList<>();
         for (Candidate candidate : candidates) {
             float[] probability = candidate.probability();
-            if (size.reduced()) {
+            if (size.width() != width || size.height() != height) {
                 probability = filter.resize(probability, size.width(), size.height(), 1, width, height);
             }
             BinaryMask mask = BinaryMask.likely(probability, width, height);

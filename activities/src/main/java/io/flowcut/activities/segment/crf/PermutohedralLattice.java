@@ -34,11 +34,7 @@ final class PermutohedralLattice {
     private final int[] chainsEnd;
 
     interface Features {
-        /**
-         * Reads a block of points.
-         *
-         * @param into one row a feature; takes the features of {@code from} first
-         */
+        /** @param into one row a feature; takes the features of {@code from} first */
         void read(int from, int to, int[][] into);
     }
 
@@ -82,8 +78,6 @@ final class PermutohedralLattice {
     }
 
     /**
-     * Builds the lattice.
-     *
      * @param features of the points, each between 0 and its upper limit
      * @param points number of points
      */

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,10 @@ import java.util.Map;
 /**
  * What MLflow's clients need beside a trained model: the file MLmodel (JSON, which is YAML as well) with flavours and signature, an example
  * of the input, and the Python environment that serves it. Only FlowCut runs a Mask2Former, so that has the flavour {@code flowcut} alone.
+ *
+ * @param classes those of the dataset
  */
-final class MlflowModel {
+record MlflowModel(NetworkConfig network, RoundResult round, List<String> classes) {
     private static final String FILE = "MLmodel";
     private static final String EXAMPLE = "input_example.json";
     private static final String REQUIREMENTS = "requirements.txt";
@@ -34,17 +37,6 @@ final class MlflowModel {
     private static final List<String> PACKAGES = List.of("mlflow", "onnx>=1.15", "onnxruntime>=1.17");
 
     private static final int ANY = -1;
-
-    private final NetworkConfig network;
-    private final RoundResult round;
-    private final List<String> classes;
-
-    /** @param classes those of the dataset */
-    MlflowModel(NetworkConfig network, RoundResult round, List<String> classes) {
-        this.network = network;
-        this.round = round;
-        this.classes = classes;
-    }
 
     /**
      * The files by their names.
@@ -124,14 +116,9 @@ final class MlflowModel {
         // Without a name, MLflow takes the frames as a plain array.
         tensor(inputs, "uint8", ANY, ANY, ANY, 3);
         tensor(outputs, "float32", ANY, instances).put("name", SoloGraph.SCORES);
-        tensor(
-                        outputs,
-                        "float32",
-                        ANY,
-                        instances,
-                        network.height() / SoloHead.STRIDE,
-                        network.width() / SoloHead.STRIDE)
-                .put("name", SoloGraph.MASKS);
+        int height = network.height() / SoloHead.STRIDE;
+        int width = network.width() / SoloHead.STRIDE;
+        tensor(outputs, "float32", ANY, instances, height, width).put("name", SoloGraph.MASKS);
         tensor(outputs, "float32", ANY, instances, classes.size()).put("name", SoloGraph.CLASSES);
     }
 
@@ -139,9 +126,7 @@ final class MlflowModel {
         ObjectNode spec = specs.addObject();
         spec.put("type", "tensor");
         ArrayNode sizes = spec.putObject("tensor-spec").put("dtype", type).putArray("shape");
-        for (int size : shape) {
-            sizes.add(size);
-        }
+        Arrays.stream(shape).forEach(sizes::add);
         return spec;
     }
 

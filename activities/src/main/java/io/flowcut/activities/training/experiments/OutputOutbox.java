@@ -137,7 +137,6 @@ public final class OutputOutbox implements AutoCloseable {
         return outbox.all(runKey).stream().map(Outbox.Entry::event).toList();
     }
 
-    /** Adds an event to a run. */
     public void append(String runKey, TrackingEvent event) {
         outbox.append(runKey, event);
     }

@@ -38,29 +38,15 @@ import java.util.TreeMap;
 /**
  * What MLflow is to know of a training as far as it is: one run, and in it a nested run for each round. It follows from the
  * request and the store alone, so that it may be told again and again.
+ *
+ * @param columns those of the dataset, a JSON array; labels of a later round have those of the first
  */
-final class TrainingEvents {
+record TrainingEvents(
+        TrackingRequest request, WorkflowRun workflow, TrackingServer server, ArtifactStore store, String columns) {
     private static final int DIGEST_DIGITS = 12;
 
-    private final TrackingRequest request;
-    private final TrainingRequest training;
-    private final TrainingState state;
-    private final WorkflowRun workflow;
-    private final TrackingServer server;
-    private final ArtifactStore store;
-
-    /** Columns of the dataset, a JSON array; labels of a later round have those of the first. */
-    private final String columns;
-
-    TrainingEvents(
-            TrackingRequest request, WorkflowRun workflow, TrackingServer server, ArtifactStore store, String columns) {
-        this.request = request;
-        this.workflow = workflow;
-        this.server = server;
-        this.store = store;
-        this.columns = columns;
-        training = request.training();
-        state = training.resumeFrom().orElseThrow();
+    private TrainingState state() {
+        return request.training().resumeFrom().orElseThrow();
     }
 
     /**
@@ -68,7 +54,7 @@ final class TrainingEvents {
      * for an application may use one id for many requests.
      */
     String key() {
-        return key(training, state.first());
+        return key(request.training(), state().first());
     }
 
     static String key(TrainingRequest training, TrainingData data) {
@@ -76,7 +62,7 @@ final class TrainingEvents {
     }
 
     RunStarted started() {
-        Map<String, String> tags = tags(state.first());
+        Map<String, String> tags = tags(state().first());
         tags.put("flowcut.workflowId", workflow.id());
         tags.put("flowcut.workflowRunId", workflow.runId());
         tags.put("flowcut.namespace", workflow.namespace());
@@ -88,11 +74,11 @@ final class TrainingEvents {
                 "Training of a video instance segmentation model by FlowCut. Temporal workflow "
                         + page.map(url -> "[" + name + "](" + url + ")").orElse(name) + ", namespace `"
                         + workflow.namespace() + "`.");
-        return new RunStarted(server.tracking().experiment(), name(), state.begunMillis(), params(), tags);
+        return new RunStarted(server.tracking().experiment(), name(), state().begunMillis(), params(), tags);
     }
 
     private String name() {
-        return name(training, state.first());
+        return name(request.training(), state().first());
     }
 
     static String name(TrainingRequest training, TrainingData data) {
@@ -114,7 +100,8 @@ final class TrainingEvents {
     private Map<String, String> params() {
         Map<String, String> params = new TreeMap<>();
         for (RecordComponent component : TrainingConfig.class.getRecordComponents()) {
-            Record section = (Record) AddedFields.value(component, training.config());
+            Record section =
+                    (Record) AddedFields.value(component, request.training().config());
             String name = section.getClass().getAnnotation(Section.class).value();
             for (RecordComponent key : section.getClass().getRecordComponents()) {
                 params.put(name + "." + key.getName(), String.valueOf(AddedFields.value(key, section)));
@@ -126,17 +113,17 @@ final class TrainingEvents {
     /** Everything but the files and the end of a training that has a model. */
     void append(OutputOutbox outbox) {
         outbox.append(key(), started());
-        outbox.append(key(), dataset(state.first()));
-        for (RoundResult round : state.finished()) {
+        outbox.append(key(), dataset(state().first()));
+        for (RoundResult round : state().finished()) {
             String key = appendRound(outbox, round.round(), round.data(), round.startedMillis());
             outbox.append(key, curve(Optional.of(round.curve()), round.last()));
             outbox.append(key, new RunEnded(Status.FINISHED, round.endedMillis()));
         }
         outbox.append(key(), new MetricsLogged(figures()));
         List<String> atWork = new ArrayList<>();
-        RoundState now = state.round();
-        if (now.round() > state.finished().size()) {
-            String key = appendRound(outbox, now.round(), state.data(), now.startedMillis());
+        RoundState now = state().round();
+        if (now.round() > state().finished().size()) {
+            String key = appendRound(outbox, now.round(), state().data(), now.startedMillis());
             outbox.append(key, curve(now.checkpoint(), now.last()));
             atWork.add(key);
         }
@@ -152,7 +139,7 @@ final class TrainingEvents {
 
     /** Links the run to that of its dataset. */
     void appendLink(OutputOutbox outbox, FileSystem files) {
-        TrainingData data = state.first();
+        TrainingData data = state().first();
         Map<String, String> tags =
                 Map.of(OutputOutbox.COMMAND_TAG, "flowcut assemble", OutputOutbox.DIGEST_TAG, data.digest());
         OutputOutbox.lastRun(files, Location.of(data.uri()), tags)
@@ -164,15 +151,9 @@ final class TrainingEvents {
         String key = key() + "-round-" + round;
         Map<String, String> tags = tags(data);
         tags.put("flowcut.round", Integer.toString(round));
-        outbox.append(
-                key,
-                new RunStarted(
-                        server.tracking().experiment(),
-                        name() + ", round " + round,
-                        startedMillis,
-                        params(),
-                        tags,
-                        Optional.of(key())));
+        String experiment = server.tracking().experiment();
+        String name = name() + ", round " + round;
+        outbox.append(key, new RunStarted(experiment, name, startedMillis, params(), tags, Optional.of(key())));
         outbox.append(key, dataset(data));
         return key;
     }
@@ -196,7 +177,7 @@ final class TrainingEvents {
     /** The figures of every finished round on the run of the training, with the number of the round as step. */
     private List<MetricPoint> figures() {
         List<MetricPoint> points = new ArrayList<>();
-        for (RoundResult round : state.finished()) {
+        for (RoundResult round : state().finished()) {
             // As it is kept: a training that is done again from the store says the same.
             List<Curve.Point> curve = Curve.of(store, Optional.of(round.curve()), round.last());
             long time = curve.isEmpty()
@@ -214,7 +195,8 @@ final class TrainingEvents {
 
     /** The best model as a version of the one that the request names. */
     Optional<ModelRegistered> registration(RoundResult best) {
-        return training.registerAs()
+        return request.training()
+                .registerAs()
                 .map(name -> new ModelRegistered(
                         name,
                         "model",
@@ -222,7 +204,7 @@ final class TrainingEvents {
                                 + "`. Use it by `flowcut predict --model models:/" + name + "/VERSION`.",
                         Curve.AP50,
                         best.model().validation().map(Validation::ap50),
-                        state.first().validationDigest(),
+                        state().first().validationDigest(),
                         Map.of(
                                 "flowcut.workflowId", workflow.id(),
                                 "flowcut.datasetDigest", best.data().digest(),

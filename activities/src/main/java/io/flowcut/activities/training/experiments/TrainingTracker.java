@@ -35,29 +35,9 @@ import org.slf4j.LoggerFactory;
  * is sent what it does not have. At the end the outbox stays in the output folder ({@code .flowcut/tracking}), so that
  * {@code flowcut tracking push} can send it later where no server takes it now.
  */
-public final class TrainingTracker {
+public record TrainingTracker(
+        TrackingServer target, DatasetReader datasets, TrainingBackend backend, ArtifactStore store, FileSystem files) {
     private static final Logger log = LoggerFactory.getLogger(TrainingTracker.class);
-
-    private final TrackingServer target;
-    private final Tracking tracking;
-    private final DatasetReader datasets;
-    private final TrainingBackend backend;
-    private final ArtifactStore store;
-    private final FileSystem files;
-
-    public TrainingTracker(
-            TrackingServer target,
-            DatasetReader datasets,
-            TrainingBackend backend,
-            ArtifactStore store,
-            FileSystem files) {
-        this.target = target;
-        tracking = target.tracking();
-        this.datasets = datasets;
-        this.backend = backend;
-        this.store = store;
-        this.files = files;
-    }
 
     /** The run that a training on a dataset has, or will have. */
     public static LinkedRun run(TrainingRequest training, TrainingData data, String experiment) {
@@ -66,6 +46,7 @@ public final class TrainingTracker {
 
     /** @param alive to be called now and then; throws when the work shall stop */
     Tracked bringUpToDate(TrackingRequest request, WorkflowRun workflow, Runnable alive) {
+        Tracking tracking = target.tracking();
         boolean finished = request.stage() == Stage.FINISHED;
         if (!tracking.hasServer() && !finished) {
             return new Tracked(Optional.empty(), Optional.empty());
@@ -109,8 +90,8 @@ public final class TrainingTracker {
     /** Adds what the model saw at the last validation. */
     private void appendSamples(OutputOutbox outbox, TrainingEvents events, Path folder, RoundState round) {
         round.last()
-                .ifPresent(figures -> figures.samples().ifPresent(sheet -> {
-                    String name = "samples/round-" + round.round() + "-step-" + figures.step() + ".png";
+                .ifPresent(metrics -> metrics.samples().ifPresent(sheet -> {
+                    String name = "samples/round-" + round.round() + "-step-" + metrics.step() + ".png";
                     Path copy = folder.resolve(sheet.sha256());
                     store.copy(sheet, copy);
                     outbox.append(events.key(), new ArtifactLogged(copy.toString(), name));

@@ -49,8 +49,6 @@ public final class AssembledDataset implements AutoCloseable {
     }
 
     /**
-     * Opens a dataset.
-     *
      * @param uri a path, a {@code file:} URI or {@code s3://bucket/prefix}
      * @throws FlowCutException of type BadInput when it is none
      */

@@ -5,7 +5,6 @@ import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.trained.ClipSource.ObjectLabel;
 import io.flowcut.activities.models.trained.Resampler;
-import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
@@ -168,11 +167,6 @@ final class CrowdPaste {
     }
 
     private static float[] opacity(Piece piece, Box size, PlaneFilter filter) {
-        BinaryMask mask = piece.mask().inside();
-        float[] inside = new float[mask.pixels().length];
-        for (int i = 0; i < inside.length; i++) {
-            inside[i] = mask.pixels()[i];
-        }
-        return filter.resize(inside, mask.width(), mask.height(), 1, size.width(), size.height());
+        return filter.resize(piece.mask().inside(), size.width(), size.height());
     }
 }

@@ -160,12 +160,9 @@ public final class DatasetClips implements ClipSource {
         canvas.place(pictures(host, first), host.objects(), first, ClipPlacement.random(random, augmentation));
         if (random.uniform() < augmentation.copyPaste()) {
             if (inference.predictsBoxes()) {
-                new CrowdPaste(
-                                Stream.generate(() -> donor(random))
-                                        .limit(DONORS)
-                                        .toList(),
-                                random)
-                        .paste(canvas, width, height);
+                List<CrowdPaste.Donor> donors =
+                        Stream.generate(() -> donor(random)).limit(DONORS).toList();
+                new CrowdPaste(donors, random).paste(canvas, width, height);
             } else {
                 paste(canvas, random);
             }

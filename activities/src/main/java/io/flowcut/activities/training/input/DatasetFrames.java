@@ -16,7 +16,6 @@ import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.ByteArrayOutputStream;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -89,7 +88,7 @@ public final class DatasetFrames implements AutoCloseable {
                 .input("frame " + frame + " at " + width(video) + "x" + height(video))
                 .hex();
         return scratch.read(key).orElseGet(() -> {
-            byte[] pixels = reduced(video, decode(video, frame));
+            byte[] pixels = resized(decode(video, frame), width(video), height(video));
             scratch.write(key, out -> out.write(pixels));
             return pixels;
         });
@@ -113,35 +112,21 @@ public final class DatasetFrames implements AutoCloseable {
      */
     public ClipFrames read(LabelledSegment segment) {
         DatasetVideo video = segment.video();
-        List<Integer> indices = segment.segment().frames();
-        int size = 3 * height * width;
-        byte[] clip = new byte[indices.size() * size];
-        for (int t = 0; t < indices.size(); t++) {
-            byte[] frame = read(video, indices.get(t));
-            if (frame.length != size) {
-                // The video is smaller.
-                frame = new Resampler(width(video), height(video), width, height, 3).process(frame);
+        ByteArrayOutputStream rgb = new ByteArrayOutputStream();
+        ByteArrayOutputStream descriptors = new ByteArrayOutputStream();
+        for (int frame : segment.segment().frames()) {
+            rgb.writeBytes(resized(picture(video, frame), width, height));
+            if (seen.isPresent()) {
+                descriptors.writeBytes(PropagatedFeatures.scaled(descriptors(video, frame), width, height));
             }
-            System.arraycopy(frame, 0, clip, t * size, size);
         }
-        return new ClipFrames(clip, seen.isPresent() ? allDescriptors(video, indices) : new byte[0]);
+        return new ClipFrames(rgb.toByteArray(), descriptors.toByteArray());
     }
 
-    private byte[] allDescriptors(DatasetVideo video, List<Integer> indices) {
-        ByteArrayOutputStream values = new ByteArrayOutputStream();
-        for (int index : indices) {
-            values.writeBytes(PropagatedFeatures.scaled(descriptors(video, index), width, height));
-        }
-        return values.toByteArray();
-    }
-
-    private byte[] reduced(DatasetVideo video, RgbImage image) {
-        int w = width(video);
-        int h = height(video);
-        if (w == image.width() && h == image.height()) {
-            return image.pixels();
-        }
-        return new Resampler(image.width(), image.height(), w, h, 3).process(image.pixels());
+    private static byte[] resized(RgbImage image, int width, int height) {
+        return width == image.width() && height == image.height()
+                ? image.pixels()
+                : new Resampler(image.width(), image.height(), width, height, 3).process(image.pixels());
     }
 
     private RgbImage decode(DatasetVideo video, int frame) {

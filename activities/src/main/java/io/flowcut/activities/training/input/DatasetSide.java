@@ -63,8 +63,6 @@ public final class DatasetSide {
     }
 
     /**
-     * Reads a segment.
-     *
      * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when it is not one of the dataset's videos,
      *     or an object is not seen in every frame
      */

@@ -17,17 +17,9 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /** The patch descriptors of a dataset's frames, kept in the scratch folder: a training sees each many times. */
-final class DescriptorStore {
+record DescriptorStore(ObjectnessNetwork network, Scratch scratch) {
     private static final int VERSION = 1;
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
-
-    private final ObjectnessNetwork network;
-    private final Scratch scratch;
-
-    DescriptorStore(ObjectnessNetwork network, Scratch scratch) {
-        this.network = network;
-        this.scratch = scratch;
-    }
 
     /**
      * The descriptors of a frame. When they are not known yet, those that follow are computed with them, one frame a core.
@@ -41,12 +33,12 @@ final class DescriptorStore {
             return new PatchDescriptors(
                     in.getInt(), in.getInt(), Arrays.copyOfRange(in.array(), in.position(), in.limit()));
         }
-        List<RgbImage> pictures = new ArrayList<>();
-        for (int t = first; t < video.frames() && pictures.size() < PROCESSORS; t += PropagatedFeatures.EVERY) {
-            pictures.add(frames.apply(t));
+        List<RgbImage> images = new ArrayList<>();
+        for (int t = first; t < video.frames() && images.size() < PROCESSORS; t += PropagatedFeatures.EVERY) {
+            images.add(frames.apply(t));
         }
         List<PatchDescriptors> allDescriptors =
-                pictures.parallelStream().map(network::descriptors).toList();
+                images.parallelStream().map(network::descriptors).toList();
         for (int i = 0; i < allDescriptors.size(); i++) {
             write(key(video, first + i * PropagatedFeatures.EVERY), allDescriptors.get(i));
         }

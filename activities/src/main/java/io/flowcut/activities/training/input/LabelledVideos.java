@@ -27,11 +27,7 @@ public final class LabelledVideos {
         prober = new VideoProber(storage);
     }
 
-    /**
-     * What is known of a video.
-     *
-     * @throws FlowCutException of type BadInput when it is gone, or another than was labelled
-     */
+    /** @throws FlowCutException of type BadInput when it is gone, or another than was labelled */
     public VideoInfo info(DatasetVideo video) {
         VideoInfo info = prober.probe(new VideoSource(video.name(), video.uri(), Optional.empty()));
         return EarlierReading.of(info, video.digest(), video.width(), video.height(), storage.artifacts())

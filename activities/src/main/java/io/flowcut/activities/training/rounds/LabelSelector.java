@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,18 +37,7 @@ import java.util.stream.Stream;
  * The tracks of at least {@code rounds.minConfidence} replace the pseudo-labels, whether these had the object or not. {@link VideoLabels} keeps
  * what people gave.
  */
-public final class LabelSelector {
-    private final VideoPredictor predictor;
-    private final Storage storage;
-    private final ArtifactStore store;
-    private final RoundsConfig rounds;
-
-    public LabelSelector(VideoPredictor predictor, Storage storage, RoundsConfig rounds) {
-        this.predictor = predictor;
-        this.storage = storage;
-        store = storage.artifacts();
-        this.rounds = rounds;
-    }
+public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsConfig rounds) {
 
     /**
      * What was selected of a video.
@@ -102,20 +92,17 @@ public final class LabelSelector {
             List<LabelledFrames> ranges,
             StepProgress progress) {
         VideoResult predicted = predictor.process(probe(video, ranges, progress), progress);
+        ArtifactStore store = storage.artifacts();
         View view = View.of(predicted.info(), store);
         try (MaskSpill spill = MaskSpill.beside(store, progress);
                 JsonLines writer = new JsonLines(store)) {
             List<Track> confident = VideoTracks.read(store, predicted, spill).tracks().stream()
                     .filter(track -> track.score() >= rounds.minConfidence())
                     .toList();
-            VideoLabels labels = new VideoLabels(
-                    train,
-                    video,
-                    segments,
-                    confident,
-                    frame -> ranges.stream().anyMatch(range -> range.first() <= frame && frame < range.end()),
-                    writer::write,
-                    () -> progress.finished(0));
+            IntPredicate wanted =
+                    frame -> ranges.stream().anyMatch(range -> range.first() <= frame && frame < range.end());
+            Runnable alive = () -> progress.finished(0);
+            VideoLabels labels = new VideoLabels(train, video, segments, confident, wanted, writer::write, alive);
             VideoTracks tracks =
                     new VideoTracks(video.name(), video.frames(), video.width(), video.height(), confident);
             SegmentBuilder.build(tracks, view, predicted.shots(), MatchingConfig.DEFAULT, labels::offer);
@@ -145,7 +132,7 @@ public final class LabelSelector {
 
     /** An annotated dataset has all its objects, so a model can only add mistakes. */
     private Selection unchanged(DatasetSide train, List<Integer> segments) {
-        try (JsonLines writer = new JsonLines(store)) {
+        try (JsonLines writer = new JsonLines(storage.artifacts())) {
             segments.forEach(index -> writer.write(train.segment(index).segment()));
             return new Selection(writer.commit(), segments.size(), 0, 0);
         }

@@ -99,7 +99,8 @@ public final class NextLabels {
                 try (JsonLines.Reader<Segment> segments =
                         JsonLines.open(store, entry.getValue().segments(), Segment.class)) {
                     while (segments.hasNext()) {
-                        write(writer, video, segments.next().frames());
+                        List<Integer> frames = segments.next().frames();
+                        writer.segment(video.width(), video.height(), files(video, frames), video.name(), frames);
                     }
                 }
             }
@@ -114,12 +115,10 @@ public final class NextLabels {
         }
     }
 
-    private static void write(YouTubeVisWriter writer, DatasetVideo video, List<Integer> frames) throws IOException {
-        List<String> files = new ArrayList<>(frames.size());
-        for (int frame : frames) {
-            files.add(String.format(Locale.ROOT, "%s/%05d.jpg", video.name(), frame));
-        }
-        writer.segment(video.width(), video.height(), files, video.name(), frames);
+    private static List<String> files(DatasetVideo video, List<Integer> frames) {
+        return frames.stream()
+                .map(frame -> String.format(Locale.ROOT, "%s/%05d.jpg", video.name(), frame))
+                .toList();
     }
 
     private byte[] description(AssembledDataset dataset, String digest) {

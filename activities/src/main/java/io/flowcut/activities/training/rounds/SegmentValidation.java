@@ -21,6 +21,7 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.TrackBuilder;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.training.input.AssembledDataset;
+import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetFrames;
 import io.flowcut.activities.training.input.DatasetSide;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
@@ -37,13 +38,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
  * Compares a model with the labels of a dataset's validation segments by YouTube-VIS AP, with each segment as a video. Of
  * many segments it takes some, evenly spread.
  */
-public final class SegmentValidation {
+public record SegmentValidation(AssembledDataset dataset, Storage storage, int most) {
     /** Limit to the frames that are kept in memory. */
     private static final long KEPT_BYTES = 64 << 20;
 
@@ -51,16 +53,6 @@ public final class SegmentValidation {
 
     /** Neither links nor drops tracks: average precision needs the doubtful ones as well. */
     private static final MatchingConfig ALL_TRACKS = new MatchingConfig(1, MatchingConfig.DEFAULT.minIou(), 0, 1, 0, 0);
-
-    private final AssembledDataset dataset;
-    private final Storage storage;
-    private final int most;
-
-    public SegmentValidation(AssembledDataset dataset, Storage storage, int most) {
-        this.dataset = dataset;
-        this.storage = storage;
-        this.most = most;
-    }
 
     /**
      * Scores a model. Step, time and samples are left to the caller.
@@ -83,16 +75,12 @@ public final class SegmentValidation {
             Path found = folder.path().resolve("found.json");
             write(truth, side, chosen, (number, segment) -> truth(segment));
             write(found, side, chosen, (number, segment) -> {
-                Rle ignored = segment.video().ignored();
+                DatasetVideo video = segment.video();
+                Rle ignored = video.ignored();
 
                 // Where nobody looked, a prediction is neither right nor wrong.
-                List<Track> tracks = tracks(
-                                model,
-                                frames.read(segment),
-                                segment.video().width(),
-                                segment.video().height(),
-                                minScore)
-                        .stream()
+                ClipFrames clip = frames.read(segment);
+                List<Track> tracks = tracks(model, clip, video.width(), video.height(), minScore).stream()
                         .filter(track -> ignored == null
                                 || !track.masks().stream()
                                         .allMatch(mask -> mask.mask().liesMostlyIn(ignored)))
@@ -101,7 +89,7 @@ public final class SegmentValidation {
                 alive.run();
                 return tracks;
             });
-            return figures(truth, found, count);
+            return metrics(truth, found, count);
         } catch (IOException e) {
             throw FlowCutException.storage("validation", "cannot be written: " + e.getMessage(), e);
         }
@@ -141,11 +129,6 @@ public final class SegmentValidation {
         return dataset.val();
     }
 
-    private interface Labeller {
-        /** The objects of a segment, by its number among those that are looked at. */
-        List<Track> tracks(int number, LabelledSegment segment);
-    }
-
     private static List<Track> truth(LabelledSegment segment) {
         List<Track> tracks = new ArrayList<>();
         for (Segment.SegmentObject object : segment.segment().objects()) {
@@ -155,7 +138,10 @@ public final class SegmentValidation {
         return tracks;
     }
 
-    private static void write(Path file, DatasetSide side, int[] chosen, Labeller labeller) throws IOException {
+    /** @param labeller gives the objects of a segment, by its number among the chosen ones */
+    private static void write(
+            Path file, DatasetSide side, int[] chosen, BiFunction<Integer, LabelledSegment, List<Track>> labeller)
+            throws IOException {
         try (YouTubeVisWriter writer = new YouTubeVisWriter(
                 Files.newOutputStream(file), "validation", "model", null, List.of(ClassNames.NONE))) {
             for (int index : chosen) {
@@ -164,7 +150,7 @@ public final class SegmentValidation {
             for (int i = 0; i < chosen.length; i++) {
                 LabelledSegment segment = side.segment(chosen[i]);
                 int length = segment.segment().frames().size();
-                for (Track track : labeller.tracks(i, segment)) {
+                for (Track track : labeller.apply(i, segment)) {
                     writer.annotation(i + 1, length, track);
                 }
             }
@@ -180,17 +166,17 @@ public final class SegmentValidation {
         writer.video(segment.video().width(), segment.video().height(), files);
     }
 
-    private static Validation figures(Path truth, Path found, int segments) {
+    private static Validation metrics(Path truth, Path found, int segments) {
         VisFile labels = VisFile.open(truth);
-        ApMetrics figures = new YtvisEvaluator()
+        ApMetrics metrics = new YtvisEvaluator()
                 .evaluate(labels, VisFile.openResults(found, labels))
                 .classAgnostic();
-        return new Validation(0, 0, figure(figures, "AP50"), figure(figures, "AP"), segments, Optional.empty());
+        return new Validation(0, 0, figure(metrics, "AP50"), figure(metrics, "AP"), segments, Optional.empty());
     }
 
     /** Without a true object a figure is -1, and with no result its mean may not be defined. */
-    private static double figure(ApMetrics figures, String name) {
-        double value = figures.summary().getOrDefault(name, 0.0);
+    private static double figure(ApMetrics metrics, String name) {
+        double value = metrics.summary().getOrDefault(name, 0.0);
         return Double.isFinite(value) ? Math.max(0, value) : 0;
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A picture of some validation segments: the first frame of each with its labels, and beside it the same frame with what
+ * An image of some validation segments: the first frame of each with its labels, and beside it the same frame with what
  * a model sees there. Not thread-safe.
  */
 public final class ValidationSamples {
@@ -50,18 +50,18 @@ public final class ValidationSamples {
         }
         shown++;
         int frame = segment.segment().frames().get(0);
-        RgbImage picture = read(segment.video(), frame);
-        MaskOverlay labels = new MaskOverlay(picture.buffered());
+        RgbImage image = read(segment.video(), frame);
+        MaskOverlay labels = new MaskOverlay(image.buffered());
         int object = 0;
         for (Segment.SegmentObject labelled : segment.segment().objects()) {
             labels.add(++object, labelled.masks().get(0));
         }
         sheet.add(labels.paint(), segment.video().name() + ", frame " + (frame + 1) + ": labels");
-        sheet.add(predictions(picture.buffered(), predicted), caption(predicted));
+        sheet.add(predictions(image.buffered(), predicted), caption(predicted));
     }
 
-    private BufferedImage predictions(BufferedImage picture, List<Track> predicted) {
-        MaskOverlay overlay = new MaskOverlay(picture);
+    private BufferedImage predictions(BufferedImage image, List<Track> predicted) {
+        MaskOverlay overlay = new MaskOverlay(image);
         // The surest last, over the others.
         List<Track> sure = predicted.stream()
                 .filter(track -> track.score() >= minScore)
@@ -93,7 +93,6 @@ public final class ValidationSamples {
         }
     }
 
-    /** The sheet as a PNG file. */
     public byte[] png() {
         return sheet.png();
     }

@@ -74,11 +74,7 @@ final class Checkpoints {
         return state.advanced(state.step(), Optional.of(ref), state.report());
     }
 
-    /**
-     * Reads a checkpoint.
-     *
-     * @throws FlowCutException when it is gone or none
-     */
+    /** @throws FlowCutException when it is gone or none */
     static Checkpoint read(ArtifactStore store, ArtifactRef ref) {
         return StoredJson.readOrLost(store, ref, Checkpoint.class);
     }

@@ -35,11 +35,7 @@ public final class Curve {
     /** Bytes from which an object is left as it is and another one begun. */
     private static final int FULL = 1 << 20;
 
-    private final ArtifactStore store;
-
-    Curve(ArtifactStore store) {
-        this.store = store;
-    }
+    private Curve() {}
 
     /**
      * Values of metrics at a step.
@@ -53,8 +49,8 @@ public final class Curve {
             values = Collections.unmodifiableMap(new TreeMap<>(values));
         }
 
-        static Point of(Validation figures) {
-            return new Point(figures.step(), figures.timeMillis(), Map.of(AP50, figures.ap50(), AP, figures.ap()));
+        static Point of(Validation metrics) {
+            return new Point(metrics.step(), metrics.timeMillis(), Map.of(AP50, metrics.ap50(), AP, metrics.ap()));
         }
     }
 
@@ -69,7 +65,7 @@ public final class Curve {
         long validated = 0;
         if (checkpoint.isPresent()) {
             Checkpoint kept = Checkpoints.read(store, checkpoint.get());
-            new Curve(store).read(kept.curve(), points);
+            read(store, kept.curve(), points);
             validated = kept.validated();
         }
         if (last.isPresent() && last.get().step() > validated) {
@@ -79,7 +75,7 @@ public final class Curve {
     }
 
     /** The objects of a curve with these points after its last one. */
-    List<ArtifactRef> append(List<ArtifactRef> curve, List<Point> points) {
+    static List<ArtifactRef> append(ArtifactStore store, List<ArtifactRef> curve, List<Point> points) {
         List<ArtifactRef> longer = new ArrayList<>(curve);
         if (points.isEmpty()) {
             return longer;
@@ -93,7 +89,7 @@ public final class Curve {
         return longer;
     }
 
-    private void read(List<ArtifactRef> curve, List<Point> points) {
+    private static void read(ArtifactStore store, List<ArtifactRef> curve, List<Point> points) {
         for (ArtifactRef part : curve) {
             try (MappingIterator<Point> lines =
                     Json.COMPACT.readerFor(Point.class).readValues(store.open(part))) {

@@ -9,18 +9,9 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** Reads what a dataset says of itself: the files that {@code flowcut dataset assemble} writes. */
-public final class DatasetReader {
-    private final LabelFiles files;
+public record DatasetReader(LabelFiles files) {
 
-    public DatasetReader(LabelFiles files) {
-        this.files = files;
-    }
-
-    /**
-     * Opens a dataset.
-     *
-     * @throws FlowCutException of type BadInput when it is none, or has nothing to train on
-     */
+    /** @throws FlowCutException of type BadInput when it is none, or has nothing to train on */
     public TrainingData read(String uri) {
         JsonNode description = json(uri, "dataset.json");
         JsonNode statistics = json(uri, "statistics.json");
@@ -31,13 +22,8 @@ public final class DatasetReader {
             throw FlowCutException.badInput(
                     uri, "no training dataset; expected the output of flowcut dataset assemble");
         }
-        return new TrainingData(
-                uri,
-                digest,
-                description.path("name").asText("dataset"),
-                segments,
-                validation,
-                files.digest(uri, "val.json"));
+        String name = description.path("name").asText("dataset");
+        return new TrainingData(uri, digest, name, segments, validation, files.digest(uri, "val.json"));
     }
 
     /** The columns of a dataset as MLflow's column specification, a JSON array. */

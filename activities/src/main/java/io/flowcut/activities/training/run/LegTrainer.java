@@ -32,16 +32,7 @@ import java.util.function.Consumer;
  * Takes steps of a training. The state of the session goes into the store every {@code training.checkpointSteps}, at the end
  * and when the leg is stopped; a killed process loses the steps since.
  */
-public final class LegTrainer {
-    private final ArtifactStore store;
-    private final TrainingBackend backend;
-    private final LegLength length;
-
-    public LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength length) {
-        this.store = store;
-        this.backend = backend;
-        this.length = length;
-    }
+public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength length) {
 
     /**
      * How long a leg of training is: long enough that opening the session costs little of it, short enough that the
@@ -84,8 +75,6 @@ public final class LegTrainer {
     }
 
     /**
-     * Trains.
-     *
      * @param progress is told of each step; throws a {@link StepStoppedException} when the leg shall end
      * @throws StepStoppedException when this process shall not go on but another one will
      */
@@ -212,7 +201,7 @@ public final class LegTrainer {
             checkpoints.requireLast();
             Path saved = folder.path().resolve("saved");
             session.save(saved);
-            curve = new Curve(store).append(curve, points);
+            curve = Curve.append(store, curve, points);
             points.clear();
             RoundState now = state.advanced(session.step(), Optional.empty(), report);
             state = checkpoints.commit(new Checkpoint(now, new StoredFolder(store).putFiles(saved), curve, validated));

@@ -24,17 +24,11 @@ import java.util.stream.Collectors;
  * lie in the store), {@code checkpoints/round-N/} (these files, unless they are larger than
  * a gigabyte), {@code config.json}, and last {@code training.json}, which tells of all.
  */
-public final class ModelPublisher {
+public record ModelPublisher(ArtifactStore store) {
     private static final int FORMAT_VERSION = 1;
     private static final String SUMMARY = "training.json";
 
     private static final long LARGEST_CHECKPOINT = 1_000_000_000;
-
-    private final ArtifactStore store;
-
-    public ModelPublisher(ArtifactStore store) {
-        this.store = store;
-    }
 
     /** Writes everything; returns the URI of the model's folder. */
     public String publish(PublishRequest request, OutputFolder output) {

@@ -14,15 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Flat folders of files in the artifact store, each file an object of its own. */
-public final class StoredFolder {
+public record StoredFolder(ArtifactStore store) {
     private static final String MEDIA_TYPE = "application/vnd.flowcut.folder+json";
     private static final String FILE_TYPE = "application/octet-stream";
-
-    private final ArtifactStore store;
-
-    public StoredFolder(ArtifactStore store) {
-        this.store = store;
-    }
 
     public record StoredFile(String name, ArtifactRef artifact) {}
 
@@ -48,7 +42,6 @@ public final class StoredFolder {
         return List.of(StoredJson.readOrLost(store, list, StoredFile[].class));
     }
 
-    /** Writes stored files into a folder. */
     public void fetch(List<StoredFile> files, Path folder) {
         try {
             Files.createDirectories(folder);

@@ -12,11 +12,7 @@ import java.util.Optional;
 
 /** What a training is done with: clips, model and judgement. A dataset is the URI of the folder of an assembled one. */
 public interface TrainingBackend {
-    /**
-     * The clips to train on.
-     *
-     * @throws FlowCutException of type BadInput when the dataset cannot be read
-     */
+    /** @throws FlowCutException of type BadInput when the dataset cannot be read */
     ClipSource clips(String dataset, TrainingConfig config);
 
     /**

@@ -47,7 +47,6 @@ final class AdamW {
         return means;
     }
 
-    /** Second moments of the gradients. */
     Map<String, NDArray> variances() {
         return variances;
     }

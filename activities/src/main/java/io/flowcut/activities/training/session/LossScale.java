@@ -36,7 +36,6 @@ final class LossScale {
         return used && value > SMALLEST;
     }
 
-    /** Halves the factor. */
     void shrink() {
         value = Math.max(SMALLEST, value / 2);
         goodSteps = 0;

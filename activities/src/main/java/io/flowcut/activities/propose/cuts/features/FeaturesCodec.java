@@ -38,11 +38,7 @@ public final class FeaturesCodec {
         return record;
     }
 
-    /**
-     * Reads one record.
-     *
-     * @throws FlowCutException of type Storage when it is none
-     */
+    /** @throws FlowCutException of type Storage when it is none */
     public FrameFeatures decode(byte[] record) {
         ByteBuffer buffer = ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN);
         if (record.length < HEADER_BYTES || buffer.getInt() != VERSION) {

@@ -36,8 +36,6 @@ final class ResidualMotion {
     }
 
     /**
-     * Looks at a frame.
-     *
      * @param flow to one side at least
      * @return a number from 0 to 1 for each token of a grid laid over the frame
      */

@@ -48,8 +48,6 @@ final class AffinityProduct {
     }
 
     /**
-     * Computes the bits.
-     *
      * @param tau threshold, compared as a 32-bit float, as the reference does
      * @return as {@link AffinityGraph} takes them
      */

@@ -16,11 +16,7 @@ import java.util.Arrays;
  */
 record Bipartition(byte[] foreground, boolean complemented, int seed, byte[] component) {
 
-    /**
-     * Cuts the grid.
-     *
-     * @param x eigenvector, rows * columns entries in row-major order, the first entry of largest magnitude positive
-     */
+    /** @param x eigenvector, rows * columns entries in row-major order, the first entry of largest magnitude positive */
     static Bipartition of(double[] x, int rows, int columns) {
         if (x.length != rows * columns) {
             throw new IllegalArgumentException(x.length + " entries for a grid of " + rows + "x" + columns);

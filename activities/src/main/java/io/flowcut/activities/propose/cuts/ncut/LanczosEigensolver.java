@@ -80,11 +80,7 @@ final class LanczosEigensolver {
         return tokens;
     }
 
-    /**
-     * Solves the problem.
-     *
-     * @param near x of an earlier cut of the graph, to start from; all zero for the fixed start vector
-     */
+    /** @param near x of an earlier cut of the graph, to start from; all zero for the fixed start vector */
     Eigenvector process(AffinityGraph graph, double[] near) {
         prepare(graph);
         start(near);

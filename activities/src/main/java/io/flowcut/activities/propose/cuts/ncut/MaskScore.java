@@ -1,7 +1,8 @@
 package io.flowcut.activities.propose.cuts.ncut;
 
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.propose.cuts.features.FrameFeatures;
-import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * Quality scores of the masks of one frame, each the geometric mean of measures in [0, 1]: how well the cut parts the two
@@ -29,11 +30,7 @@ final class MaskScore {
         this.features = features;
         inside = new double[features.dimensions()];
         rest = new double[features.dimensions()];
-        boolean known = false;
-        for (float value : frame.flow()) {
-            known |= value != 0;
-        }
-        flowKnown = known;
+        flowKnown = IntStream.range(0, frame.flow().length).anyMatch(i -> frame.flow()[i] != 0);
     }
 
     /**
@@ -79,8 +76,8 @@ final class MaskScore {
 
     /** How surely the mask moves minus half of how surely the ring around it does; 0 where motion is not known. */
     double motionContrast(byte[] mask) {
-        byte[] near = dilate(mask, RING_START);
-        byte[] far = dilate(mask, RING_END);
+        byte[] near = PlaneFilter.dilate(mask, frame.columns(), frame.rows(), RING_START);
+        byte[] far = PlaneFilter.dilate(mask, frame.columns(), frame.rows(), RING_END);
         double core = 0;
         double rim = 0;
         int coreTokens = 0;
@@ -96,30 +93,6 @@ final class MaskScore {
             }
         }
         return clip(core / Math.max(1, coreTokens) - RIM_WEIGHT * rim / Math.max(1, rimTokens));
-    }
-
-    /** The mask grown by a square that reaches {@code reach} tokens to each side. */
-    private byte[] dilate(byte[] mask, int reach) {
-        int rows = frame.rows();
-        int columns = frame.columns();
-        byte[] across = new byte[mask.length];
-        byte[] grown = new byte[mask.length];
-        for (int i = 0; i < mask.length; i++) {
-            if (mask[i] != 0) {
-                int start = i - i % columns;
-                int from = Math.max(start, i - reach);
-                Arrays.fill(across, from, Math.min(start + columns, i + reach + 1), (byte) 1);
-            }
-        }
-        for (int i = 0; i < mask.length; i++) {
-            if (across[i] != 0) {
-                int row = i / columns;
-                for (int y = Math.max(0, row - reach); y < Math.min(rows, row + reach + 1); y++) {
-                    grown[y * columns + i % columns] = 1;
-                }
-            }
-        }
-        return grown;
     }
 
     private static double clip(double value) {

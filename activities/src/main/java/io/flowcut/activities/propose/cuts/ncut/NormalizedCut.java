@@ -70,9 +70,10 @@ public final class NormalizedCut {
             for (int i = 0; i < tokens; i++) {
                 rest[i] = (byte) (component[i] & ~covered[i]);
             }
-            if (area(rest) > 0) {
+            BinaryMask mask = new BinaryMask(frame.columns(), frame.rows(), rest);
+            if (mask.area() > 0) {
                 double value = score.of(rest, component, covered, eigenvector.eigenvalue());
-                masks.add(new FrameObject(Rle.encode(new BinaryMask(frame.columns(), frame.rows(), rest)), value));
+                masks.add(new FrameObject(Rle.encode(mask), value));
             }
             for (int i = 0; i < tokens; i++) {
                 covered[i] |= component[i];
@@ -83,7 +84,7 @@ public final class NormalizedCut {
     }
 
     private boolean isLast(byte[] component, List<byte[]> earlier) {
-        if ((double) area(component) / component.length <= config.minArea()) {
+        if ((double) new BinaryMask(component.length, 1, component).area() / component.length <= config.minArea()) {
             return true;
         }
         for (byte[] other : earlier) {
@@ -98,13 +99,5 @@ public final class NormalizedCut {
             }
         }
         return false;
-    }
-
-    private static int area(byte[] mask) {
-        int area = 0;
-        for (byte token : mask) {
-            area += token;
-        }
-        return area;
     }
 }
