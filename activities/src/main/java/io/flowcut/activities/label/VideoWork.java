@@ -17,9 +17,7 @@ import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -95,16 +93,20 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
 
     /** All that the store has of a chunk for a proposer when the video is labelled; what there is of the whole video comes with the first. */
     List<StepKey> kept(Proposer proposer, FrameRange chunk) {
-        Set<StepKey> all = new LinkedHashSet<>(List.of(
+        StepKey objects = proposer.key(keys, chunk);
+        List<StepKey> all = new ArrayList<>(List.of(
                 keys.coarseFlow(chunk),
                 keys.tokens(chunk),
-                proposer.key(keys, chunk),
+                objects,
                 proposer.segmenter().keyOfChunk(proposer.proposals(keys), chunk)));
-        proposer.stages().forEach(stage -> all.addAll(stage.results().of(keys, chunk)));
+        proposer.stages().stream()
+                .flatMap(stage -> stage.results().of(keys, chunk).stream())
+                .filter(result -> !result.hex().equals(objects.hex()))
+                .forEach(all::add);
         if (chunk.first() == 0) {
             all.add(keys.shots());
         }
-        return List.copyOf(all);
+        return all;
     }
 
     /** The statistics of all steps and stages before any work, with the models that they compute with. */
