@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment;
 
+import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
@@ -28,11 +29,12 @@ public final class KeyFrameSegmenter implements Segmenter {
     private KeyFrameSegmenter(Optional<String> sam, ModelRuntime runtime) {
         this.sam = sam;
         this.runtime = runtime;
-        found = Lazy.of(() -> sam.map(name -> {
+        // flowcut plan describes steps whose models are not there yet.
+        found = Suppliers.memoize(() -> sam.map(name -> {
             try (BoxSegmenter segmenter = new BoxSegmenter(runtime, name)) {
                 return new Found(segmenter.model().use(), segmenter.model().identity());
             }
-        }));
+        }))::get;
     }
 
     /** For a proposer all of whose objects have masks. */

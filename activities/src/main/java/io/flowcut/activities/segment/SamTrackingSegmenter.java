@@ -1,5 +1,7 @@
 package io.flowcut.activities.segment;
 
+import com.google.common.base.Supplier;
+import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -24,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Lets SAM track objects through windows of frames, prompted with the masks of the CRF. */
@@ -42,7 +43,8 @@ final class SamTrackingSegmenter implements Segmenter {
         this.name = name;
         this.tracking = tracking;
         this.runtime = runtime;
-        found = Lazy.of(() -> {
+        // flowcut plan describes steps whose models are not there yet.
+        found = Suppliers.memoize(() -> {
             try (SamRefiner refiner = open()) {
                 return new Found(refiner.model(), refiner.identity());
             }
