@@ -17,6 +17,9 @@ final class BlobDivision {
 
     private static final int FEWEST_PIXELS = 4;
 
+    /** The squared Mahalanobis distance within which a pixel is well inside a body. */
+    private static final double COVERED = 3;
+
     private final Blob blob;
     private final List<Body> bodies;
     private final Ellipse[] ellipses;
@@ -33,10 +36,13 @@ final class BlobDivision {
         handicaps = new double[bodies.size()];
     }
 
+    /** @param ellipse that of the whole body, of which some may be hidden */
+    record Part(Blob pixels, Ellipse ellipse) {}
+
     /** The part of each body, if it gets one. */
-    static List<Optional<Blob>> of(Blob blob, List<Body> bodies) {
+    static List<Optional<Part>> of(Blob blob, List<Body> bodies) {
         if (bodies.size() == 1) {
-            return List.of(Optional.of(blob));
+            return List.of(Optional.of(new Part(blob, blob.ellipse())));
         }
         BlobDivision division = new BlobDivision(blob, bodies);
         for (int round = 0; round < ROUNDS; round++) {
@@ -46,8 +52,9 @@ final class BlobDivision {
         int[] owners = new int[blob.area()];
         Arrays.setAll(owners, pixel -> division.cheapest(pixel, costs));
         return IntStream.range(0, bodies.size())
-                .mapToObj(
-                        body -> blob.part(pixel -> owners[pixel] == body).filter(part -> part.area() >= FEWEST_PIXELS))
+                .mapToObj(body -> blob.part(pixel -> owners[pixel] == body)
+                        .filter(part -> part.area() >= FEWEST_PIXELS)
+                        .map(part -> new Part(part, division.ellipses[body])))
                 .toList();
     }
 
@@ -68,6 +75,7 @@ final class BlobDivision {
         Ellipse.Moments[] moments = new Ellipse.Moments[bodies.size()];
         Arrays.setAll(moments, body -> new Ellipse.Moments());
         double[] costs = new double[bodies.size()];
+        double[] shares = new double[bodies.size()];
         int stride = 1 + blob.area() / (FITTED * bodies.size());
         for (int pixel = 0; pixel < blob.area(); pixel += stride) {
             double least = costs[cheapest(pixel, costs)];
@@ -77,13 +85,17 @@ final class BlobDivision {
                 sum += costs[body];
             }
             for (int body = 0; body < costs.length; body++) {
-                moments[body].add(blob.x(pixel), blob.y(pixel), stride * costs[body] / sum);
+                shares[body] += stride * costs[body] / sum;
+                // Bodies may lie on top of each other. If a pixel counted for only one, they would push each other
+                // aside.
+                boolean covered = ellipses[body].distance(blob.x(pixel), blob.y(pixel)) < COVERED;
+                moments[body].add(blob.x(pixel), blob.y(pixel), stride * (covered ? 1 : costs[body] / sum));
             }
         }
         double areas = bodies.stream().mapToDouble(Body::area).sum();
         for (int body = 0; body < costs.length; body++) {
             double due = blob.area() * bodies.get(body).area() / areas;
-            handicaps[body] += 2 * Math.log((moments[body].weight() + 1) / due);
+            handicaps[body] += 2 * Math.log((shares[body] + 1) / due);
             if (moments[body].weight() >= FEWEST_PIXELS) {
                 ellipses[body] = ellipses[body].following(moments[body].ellipse());
             }

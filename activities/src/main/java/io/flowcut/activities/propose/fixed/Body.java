@@ -34,16 +34,16 @@ record Body(
     }
 
     /** The body after it was seen again, so many frames later. */
-    Body seen(Blob blob, boolean alone, int frames) {
-        Ellipse now = blob.ellipse();
+    Body seen(BlobDivision.Part part, boolean alone, int frames) {
+        Blob blob = part.pixels();
+        Ellipse now = part.ellipse();
         double across = INERTIA * speedX + STEP * (now.x() - ellipse.x()) / frames;
         double down = INERTIA * speedY + STEP * (now.y() - ellipse.y()) / frames;
         if (alone) {
             Body fresh = of(blob);
             return new Body(now, now, 0.8 * area + 0.2 * blob.area(), fresh.colour, fresh.variance, across, down);
         }
-        return new Body(
-                ellipse.following(now).shapedLike(now).shapedLike(whole), whole, area, colour, variance, across, down);
+        return new Body(now.shapedLike(blob.ellipse()).shapedLike(whole), whole, area, colour, variance, across, down);
     }
 
     /** The same, expected as one of the parts that a blob turns out to have. */

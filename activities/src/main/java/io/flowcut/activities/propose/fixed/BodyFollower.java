@@ -163,7 +163,7 @@ final class BodyFollower {
         return blob.area() > NEW * usualArea
                 || all.stream()
                         .noneMatch(other ->
-                                other.area() > blob.area() && other.box().meets(around));
+                                other.area() > 2 * blob.area() && other.box().meets(around));
     }
 
     /** Gives a blob an owner for each of the parts that it is known to have: one of its own, a lost neighbour, or a new one. */
@@ -220,7 +220,7 @@ final class BodyFollower {
         if (owners.isEmpty()) {
             return List.of();
         }
-        List<Optional<Blob>> parts =
+        List<Optional<BlobDivision.Part>> parts =
                 BlobDivision.of(blob, owners.stream().map(one -> one.body).toList());
         boolean alone = owners.size() == 1;
         List<Body> bodies = new ArrayList<>();
@@ -229,7 +229,7 @@ final class BodyFollower {
             parts.get(i).ifPresent(part -> {
                 one.body = one.body.seen(part, alone, frame - one.seen);
                 one.seen = frame;
-                one.fragment.sightings().put(frame, new Sighting(frame, part, one.body, number, alone));
+                one.fragment.sightings().put(frame, new Sighting(frame, part.pixels(), one.body, number, alone));
                 bodies.add(one.body);
             });
         }

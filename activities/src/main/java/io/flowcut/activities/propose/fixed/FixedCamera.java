@@ -23,7 +23,7 @@ public final class FixedCamera {
 
     private static final double LEAST_EXPLAINED = 2 / 3.0;
     private static final double MOST_CLUTTER = 0.2;
-    private static final double MOST_MIXTURE = 0.035;
+    private static final double MOST_MIXTURE = 0.008;
     private static final double MOST_UNSTEADINESS = 0.19;
 
     /** Fewer frames do not tell the background from the objects. */

@@ -81,7 +81,7 @@ final class Individuals {
         return one == null ? Appearance.NONE : one.appearance();
     }
 
-    /** What stays in its place must be of the usual size and steadily there, unlike a crumb or a blinking light. */
+    /** What stays in its place must be of the usual size and steadily there, unlike a blinking light. What is far smaller must last, unlike a crumb that is kicked. */
     private boolean isObject(Fragment fragment, FrameRange part) {
         int seen = fragment.sightings().size();
         if (fragment.individual() != Fragment.UNKNOWN) {
@@ -89,7 +89,8 @@ final class Individuals {
         }
         int span = fragment.last().frame() - fragment.first().frame() + 1;
         boolean steady = fragment.last().body().area() > BodyFollower.NEW * usualArea && seen > 0.8 * span;
-        return seen >= Math.min(FEWEST_FRAMES, part.size() / 2) && (steady || fragment.travels());
+        boolean crumb = fragment.last().body().area() < Subtraction.SMALLEST * usualArea;
+        return seen >= Math.min(crumb ? part.size() : FEWEST_FRAMES, part.size() / 2) && (steady || fragment.travels());
     }
 
     /** Leaves no more fragments at a time than were counted. Long ones of the usual size go first, and the others keep what room is left. */

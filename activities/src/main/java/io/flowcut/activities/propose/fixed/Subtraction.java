@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 final class Subtraction {
     private static final int FEWEST_PIXELS = 4;
 
-    /** Blobs below this share of the usual area are droppings, crumbs and pieces of objects. */
-    private static final double SMALLEST = 0.1;
+    /** Blobs below this share of the usual area are crumbs and pieces, unless they have half the contrast of the objects. */
+    static final double SMALLEST = 0.1;
 
     /** Limbs thinner than this share of their body are left out. They would join neighbours, and they come and go with the light. */
     private static final double THIN = 0.2;
@@ -27,7 +27,7 @@ final class Subtraction {
 
     private final Alignment alignment;
     private final Levels levels;
-    private final double fewestPixels;
+    private final double usualArea;
     private final List<Body> resting;
     private final List<Blob> restingBlobs;
 
@@ -35,7 +35,7 @@ final class Subtraction {
     Subtraction(Background background, Levels levels, double usualArea) {
         alignment = new Alignment(background.image());
         this.levels = levels;
-        fewestPixels = Math.max(FEWEST_PIXELS, SMALLEST * usualArea);
+        this.usualArea = usualArea;
         restingBlobs = background.resting();
         resting = restingBlobs.stream().map(Body::of).toList();
     }
@@ -64,10 +64,12 @@ final class Subtraction {
             Regions regions = new Regions(changed);
             for (int region = 1; region < regions.end(); region++) {
                 Box box = regions.box(region);
-                if (regions.area(region) >= fewestPixels
+                if (regions.area(region) >= FEWEST_PIXELS
                         && strong.cut(box).quantile(1, regions.mask(region, box)) > 0) {
                     bodies(withoutShadow(regions, region, strong, frame, background), box.grown(2, 2), frame).stream()
-                            .filter(blob -> blob.area() >= fewestPixels && blob.pixelsIn(strong) > 0)
+                            .filter(blob -> blob.area() >= FEWEST_PIXELS && blob.pixelsIn(strong) > 0)
+                            .filter(blob -> blob.area() >= SMALLEST * usualArea
+                                    || 2 * blob.sum(difference) > levels.contrast() * blob.area())
                             .forEach(blobs::add);
                 }
             }
@@ -122,7 +124,8 @@ final class Subtraction {
                     .toList();
             blob.paint(taken, 0);
             if (covered.size() > 1) {
-                BlobDivision.of(blob, covered).forEach(part -> part.ifPresent(found::add));
+                BlobDivision.of(blob, covered)
+                        .forEach(part -> part.map(BlobDivision.Part::pixels).ifPresent(found::add));
             } else {
                 found.add(blob);
             }
