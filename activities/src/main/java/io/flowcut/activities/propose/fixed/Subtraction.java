@@ -47,7 +47,7 @@ final class Subtraction {
         PlanarImage background = alignment.referenceAt(frame);
         Plane sharp = frame.difference(background);
         Plane difference = frame.smoothDifference(background);
-        Plane highest = difference.dilated(1);
+        Plane highest = difference.dilated(2);
         int faint = (int) levels.faint();
         // A blurred edge lies at half its height, however low the threshold is.
         Plane changed = Plane.empty(sharp.width(), sharp.height());
