@@ -33,7 +33,7 @@ class Run(NamedTuple):
 
 
 RUNS = {
-    **{clips: Run(clips) for clips in ("davis17", "third", "fixed", "grey", "street")},
+    **{clips: Run(clips) for clips in ("davis17", "third", "fixed", "grey", "street", "animals")},
     "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),
     **{
         f"davis17-score-{score}": Run("davis17", f"--set matching.minTrackScore={score}", reuses="davis17")

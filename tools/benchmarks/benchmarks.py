@@ -5,7 +5,8 @@
 
 DATA has the folders davis17, third, fixed, grey and street. Each has Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
 street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
-{"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. docs/benchmarks.md names the clips.
+{"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016, and animals has Videos and gt.
+docs/benchmarks.md names the clips.
 
 It needs its requirements.txt, chromium and chromedriver. All parts together take hours on two cores. Each prints its
 numbers and keeps them in OUT/results; the images go to OUT/images. A second call reuses what OUT has, so take a new
@@ -59,6 +60,8 @@ def metrics(name: str, runs: Runs) -> Iterator[str]:
     if run.clips == "street":
         yield evaluate("mot", truth, labels)
         yield evaluate("mot --masks", truth, labels)
+    elif run.clips == "animals":
+        yield evaluate("mot --centres", truth, labels)
     else:
         yield evaluate("tracks", truth, labels / "masks")
     if name in ("davis17", "davis17-sam", "davis17-detector", "davis17-prompts"):

@@ -51,6 +51,12 @@ final class EvaluateMotCommand extends BaseCommand {
     private boolean masks;
 
     @Option(
+            names = "--centres",
+            description =
+                    "For boxes that come from keypoints: in place of the IoU, take 1 less the distance of the centres, in longer sides of the true box.")
+    private boolean centres;
+
+    @Option(
             names = "--class",
             paramLabel = "NAME",
             description =
@@ -82,6 +88,7 @@ final class EvaluateMotCommand extends BaseCommand {
     public Integer call() {
         MotOptions options = new MotOptions(
                 masks,
+                centres,
                 category,
                 truthCategories,
                 checked("--gt-first-frame", truthFirstFrame),

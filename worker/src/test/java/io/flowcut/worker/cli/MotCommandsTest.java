@@ -82,6 +82,20 @@ class MotCommandsTest extends CommandTest {
     }
 
     @Test
+    void centresForgiveTheSizeOfABoxButNotItsPlace() throws IOException {
+        Files.writeString(
+                Files.createDirectories(folder.resolve("keypoints")).resolve("a.txt"),
+                "1,1,11,11,20,20,1\n2,1,11,11,20,20,1\n");
+        Files.writeString(
+                Files.createDirectories(folder.resolve("found")).resolve("a.txt"),
+                "1,1,19,19,4,4,1\n2,1,31,19,4,4,1\n");
+
+        assertThat(evaluate("keypoints", "found").get("IDF1").asDouble()).isZero();
+        assertThat(evaluate("keypoints", "found", "--centres").get("IDF1").asDouble())
+                .isEqualTo(0.5);
+    }
+
+    @Test
     void exportsKeepIdsAndClassesAndMasksDoNotOverlap() throws IOException {
         writeLabels();
         succeed("export", path("out"), "--format", "mot", "--out", path("mot"));

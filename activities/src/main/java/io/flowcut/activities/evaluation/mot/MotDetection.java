@@ -46,6 +46,13 @@ record MotDetection(
                 : across * down / (width * height + other.width * other.height - across * down);
     }
 
+    /** 1 less the distance of the centres, in longer sides of this box. */
+    double nearness(MotDetection other) {
+        double distance = Math.hypot(
+                left - other.left + (width - other.width) / 2, top - other.top + (height - other.height) / 2);
+        return Math.max(0, 1 - distance / Math.max(1, Math.max(width, height)));
+    }
+
     double maskIou(MotDetection other) {
         return boxIou(other) == 0 ? 0 : pixels().iou(other.pixels());
     }

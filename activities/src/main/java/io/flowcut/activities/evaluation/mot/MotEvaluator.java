@@ -91,7 +91,8 @@ public final class MotEvaluator {
             Sequence tracks = dataset.isPresent()
                     ? tracks(dataset.get(), partner, masks)
                     : Objects.requireNonNull(found.get(partner));
-            Preprocessing rules = new Preprocessing(name, masks, classes.benchmark(), classes.in(truth));
+            Preprocessing rules =
+                    new Preprocessing(name, masks, options.centres(), classes.benchmark(), classes.in(truth));
             requireFit(truth, tracks, rules);
             Predicate<MotDetection> wanted = wanted(truth, tracks, firstClass, classes);
             IntUnaryOperator place = places(truth, tracks, first);

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *     confidence 0 is one
  * @param scored the numbers of the ground truth's classes that count; empty for all
  */
-record Preprocessing(String sequence, boolean masks, boolean benchmark, Optional<Set<String>> scored) {
+record Preprocessing(String sequence, boolean masks, boolean centres, boolean benchmark, Optional<Set<String>> scored) {
     private static final Set<String> DISTRACTORS = Stream.of(
                     "person on vehicle", "static person", "distractor", "reflection")
             .map(Preprocessing::number)
@@ -38,9 +38,7 @@ record Preprocessing(String sequence, boolean masks, boolean benchmark, Optional
         List<Overlap> overlaps = new ArrayList<>();
         for (int i = 0; i < candidates.size(); i++) {
             for (int j = 0; j < predicted.size(); j++) {
-                double iou = masks
-                        ? candidates.get(i).maskIou(predicted.get(j))
-                        : candidates.get(i).boxIou(predicted.get(j));
+                double iou = similarity(candidates.get(i), predicted.get(j));
                 if (iou > 0) {
                     overlaps.add(new Overlap(new Pair(i, j), iou));
                 }
@@ -67,6 +65,13 @@ record Preprocessing(String sequence, boolean masks, boolean benchmark, Optional
                         .mapToObj(j -> predicted.get(j).id())
                         .toList(),
                 kept);
+    }
+
+    private double similarity(MotDetection truth, MotDetection predicted) {
+        if (centres) {
+            return truth.nearness(predicted);
+        }
+        return masks ? truth.maskIou(predicted) : truth.boxIou(predicted);
     }
 
     /** MOT15 has no classes. */

@@ -60,11 +60,11 @@ public final class FixedFinder {
             PartWriter writer = new PartWriter(host.store(), keys.chunks(), objects, shots, progress);
             int resumed =
                     writer.parts().isEmpty() ? frames : writer.parts().get(0).first();
-            StepProgress compared = progress.counting("frames compared with the background", frames);
+
             StepKey checkpoints = objects.apply(keys.chunks().get(0));
             int[] done = {resumed};
             IntFunction<RgbImage> read = t -> {
-                compared.finished(done[0]);
+                progress.finished(done[0]);
                 return source.read(t);
             };
             Consumer<List<FrameObjects>> sink = part -> {
