@@ -159,7 +159,7 @@ public final class CheckedTracks {
         Location file = folder.resolve(name + ENDING);
         return Optional.ofNullable(unwritten.get(name))
                 .or(() -> CorrectionFile.read(files, file))
-                .orElseThrow(() -> FlowCutException.badInput(file.toString(), "missing"));
+                .orElseThrow(() -> FlowCutException.badInput(file, "missing"));
     }
 
     private List<String> files(VideoInfo video) {
@@ -344,7 +344,7 @@ public final class CheckedTracks {
     }
 
     private Applied applied(VideoResult video, MatchingConfig matching) {
-        String id = video.info().source().videoId();
+        String id = video.videoId();
         Applied known = applied.get(id);
         if (known == null || !known.found().equals(video) || !known.matching().equals(matching)) {
             Corrections corrections = of(video.info());
@@ -406,7 +406,7 @@ public final class CheckedTracks {
 
     /** A file whose video nothing tells, as one of an earlier format that was copied here, is known by the tracks that it was made on. */
     private void recognise(VideoResult video) {
-        String id = video.info().source().videoId();
+        String id = video.videoId();
         Stored file = stored.get(id);
         if (file != null && file.video().equals(Video.UNKNOWN) && !has(video.info())) {
             Corrections corrections = read(id).corrections();

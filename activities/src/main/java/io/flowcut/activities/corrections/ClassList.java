@@ -32,7 +32,7 @@ record ClassList(List<String> classes) {
             try {
                 return Json.COMPACT.readValue(content, ClassList.class).and(NONE.classes);
             } catch (IOException e) {
-                throw badInput(file.toString(), "not a list of classes, such as {\"classes\": [\"car\", \"object\"]}");
+                throw badInput(file, "not a list of classes, such as {\"classes\": [\"car\", \"object\"]}");
             }
         });
     }

@@ -1,6 +1,5 @@
 package io.flowcut.activities.corrections;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -51,11 +50,7 @@ public final class CompleteFrames {
 
     private static List<FrameRange> read(Location file, byte[] content) {
         try {
-            return Json.COMPACT
-                    .readerFor(Stored.class)
-                    .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                    .<Stored>readValue(content)
-                    .frames();
+            return Json.complete(Stored.class).<Stored>readValue(content).frames();
         } catch (IOException e) {
             // A run reads this after its labels are in place, when it is too late to refuse it.
             log.warn("{}: is damaged, so its frames do not count as complete", file);

@@ -65,7 +65,7 @@ record CorrectionFile(
             } catch (IOException e) {
                 String cause =
                         String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-                throw badInput(file.toString(), "not what flowcut import writes: " + cause);
+                throw badInput(file, "not what flowcut import writes: " + cause);
             }
         });
     }

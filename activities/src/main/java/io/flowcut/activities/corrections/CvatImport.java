@@ -48,11 +48,7 @@ public final class CvatImport {
         OVERWRITE
     }
 
-    /**
-     * Reads a file.
-     *
-     * @throws FlowCutException of type BadInput that names the place when it cannot be understood
-     */
+    /** @throws FlowCutException of type BadInput that names the place when it cannot be understood */
     public CvatImport(Path path) {
         this(path, CvatFile.read(path), Set.of());
     }
@@ -149,7 +145,7 @@ public final class CvatImport {
         // A name does not tell: cameras reuse theirs.
         if (foreign && !sure && !(task.exported() && known.agreement(task).orElse(0) >= SAME_VIDEO)) {
             throw badInput(
-                    path.toString(),
+                    path,
                     "has none of the polygons that export writes of " + video.videoId()
                             + " today; if it belongs there all the same, say --video " + video.videoId());
         }
@@ -239,7 +235,7 @@ public final class CvatImport {
     }
 
     private FlowCutException other(VideoTracks video, String here, String there) {
-        return badInput(path.toString(), "has " + here + ", but " + video.videoId() + " has " + there);
+        return badInput(path, "has " + here + ", but " + video.videoId() + " has " + there);
     }
 
     private String category(Optional<String> label, Optional<CheckedTrack> earlier) {

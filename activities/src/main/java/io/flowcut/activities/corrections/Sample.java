@@ -1,6 +1,5 @@
 package io.flowcut.activities.corrections;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -53,8 +52,7 @@ public record Sample(String labelling, String labels, String drawn, List<Item> t
 
     public static String labelling(Iterable<VideoResult> found) {
         Sha256 digest = new Sha256();
-        found.forEach(video ->
-                digest.text(video.info().source().videoId()).text(video.tracks().sha256()));
+        found.forEach(video -> digest.text(video.videoId()).text(video.tracks().sha256()));
         return digest.hex();
     }
 
@@ -68,10 +66,7 @@ public record Sample(String labelling, String labels, String drawn, List<Item> t
         return files.read(file)
                 .flatMap(content -> {
                     try {
-                        return Optional.ofNullable(Json.COMPACT
-                                .readerFor(Sample.class)
-                                .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                                .<Sample>readValue(content));
+                        return Optional.ofNullable(Json.complete(Sample.class).<Sample>readValue(content));
                     } catch (IOException e) {
                         // A run reads this after its labels are in place, when it is too late to refuse it.
                         log.warn("{}: is damaged, so there is no estimate", file);

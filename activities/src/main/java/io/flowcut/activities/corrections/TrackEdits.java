@@ -105,10 +105,8 @@ public final class TrackEdits {
         }
         List<Map<Integer, Integer>> layers = ids.stream().map(this::layers).toList();
         for (int own = 0; own < 2; own++) {
-            reshape(
-                    ids.get(own),
-                    swapped(masks.get(own), masks.get(1 - own), frame),
-                    swapped(layers.get(own), layers.get(1 - own), frame));
+            NavigableMap<Integer, Rle> mixed = swapped(masks.get(own), masks.get(1 - own), frame);
+            reshape(ids.get(own), mixed, swapped(layers.get(own), layers.get(1 - own), frame));
         }
     }
 

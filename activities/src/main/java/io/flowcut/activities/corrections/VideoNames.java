@@ -25,19 +25,16 @@ public final class VideoNames {
         List<String> shared = List.of();
         for (String one : names) {
             String name = SpelledPath.composed(one);
-            List<String> ofFile = all((id, file) -> file.equals(name));
             // The file cam.mp4 of several folders is not the one among them that has the id cam.
-            List<String> found = !ofFile.isEmpty()
-                    ? ofFile
-                    : Stream.<BiPredicate<String, String>>of(
-                                    (id, file) -> id.equals(name),
-                                    (id, file) -> stem(file).equals(name)
-                                            || stem(file).equals(stem(name)),
-                                    (id, file) -> id.equals(stem(name)))
-                            .map(this::all)
-                            .filter(ids -> !ids.isEmpty())
-                            .findFirst()
-                            .orElse(List.of());
+            List<String> found = Stream.<BiPredicate<String, String>>of(
+                            (id, file) -> file.equals(name),
+                            (id, file) -> id.equals(name),
+                            (id, file) -> stem(file).equals(name) || stem(file).equals(stem(name)),
+                            (id, file) -> id.equals(stem(name)))
+                    .map(this::all)
+                    .filter(ids -> !ids.isEmpty())
+                    .findFirst()
+                    .orElse(List.of());
             if (found.size() == 1) {
                 return found;
             }

@@ -21,16 +21,15 @@ import java.util.OptionalInt;
  * <p>A record is deflated. It holds the size of the full field, then the camera's homography, then whether there is a field
  * forward, and backward. Vectors are numbers of two bytes in quarter pixels of the full field, each less its left neighbour;
  * all high bytes of a field come before the low ones.
+ *
+ * @param flow flow of the chunk; closed with this
  */
-public final class CoarseFlow implements FrameStep<CoarseFlow.Input> {
+public record CoarseFlow(Records flow, FramePairing pairing) implements FrameStep<CoarseFlow.Input> {
     private static final int VERSION = 3;
     /** Cells of the grid on its longer side: an eighth of 854. */
     public static final int CELLS = 107;
 
     private static final int PER_PIXEL = 4;
-
-    private final Records flow;
-    private final FramePairing pairing;
 
     public record Input(int frame, byte[] flow) {}
 
@@ -41,12 +40,6 @@ public final class CoarseFlow implements FrameStep<CoarseFlow.Input> {
      * @param camera the camera's motion to the next frame
      */
     public record Motion(FlowPair flow, Homography camera) {}
-
-    /** @param flow flow of the chunk; closed with this */
-    public CoarseFlow(Records flow, FramePairing pairing) {
-        this.flow = flow;
-        this.pairing = pairing;
-    }
 
     /** The key of the coarse flow of a chunk whose flow has this key. */
     public static StepKey key(StepKey flow) {

@@ -21,7 +21,7 @@ public final class DisFlow implements FlowEstimator {
     /** OpenCV's pyramid needs this many pixels on the shorter side; smaller images get a border. */
     private static final int SMALLEST_SIDE = 16;
 
-    private static final int KEPT_PICTURES = 4;
+    private static final int KEPT_IMAGES = 4;
 
     private static final int FINE_PATCH = 4;
     private static final int FINE_STRIDE = 3;
@@ -35,7 +35,7 @@ public final class DisFlow implements FlowEstimator {
     /** The images that were used last, the latest first: a frame is in four pairs. */
     private final Deque<Prepared> recent = new ArrayDeque<>();
 
-    private record Prepared(RgbImage picture, Mat grey) {}
+    private record Prepared(RgbImage image, Mat grey) {}
 
     public DisFlow(FlowConfig config) {
         this(config, false);
@@ -63,12 +63,12 @@ public final class DisFlow implements FlowEstimator {
 
     /** Flow between two images of the same size, in pixels of the (perhaps reduced) field. Their pixels must not change. */
     @Override
-    public FlowField estimate(RgbImage fromPicture, RgbImage toPicture) {
-        int width = fromPicture.width();
-        int height = fromPicture.height();
-        if (toPicture.width() != width || toPicture.height() != height) {
+    public FlowField estimate(RgbImage fromImage, RgbImage toImage) {
+        int width = fromImage.width();
+        int height = fromImage.height();
+        if (toImage.width() != width || toImage.height() != height) {
             throw new IllegalArgumentException("images of different size: " + width + "x" + height + " and "
-                    + toPicture.width() + "x" + toPicture.height());
+                    + toImage.width() + "x" + toImage.height());
         }
         double scale = Math.min(1, config.maxSide() / (double) Math.max(width, height));
         int reducedWidth = Math.max(1, (int) Math.round(width * scale));
@@ -76,8 +76,8 @@ public final class DisFlow implements FlowEstimator {
         // OpenCV cuts an image into as many stripes as it has threads, and the result depends on their number.
         // Frames are worked on side by side instead.
         opencv_core.setNumThreads(1);
-        Mat from = prepared(fromPicture, reducedWidth, reducedHeight);
-        Mat to = prepared(toPicture, reducedWidth, reducedHeight);
+        Mat from = prepared(fromImage, reducedWidth, reducedHeight);
+        Mat to = prepared(toImage, reducedWidth, reducedHeight);
         // A new Mat each time: OpenCV starts from what an old one of the same size holds.
         try (Mat flow = new Mat()) {
             estimator.calc(from, to, flow);
@@ -85,27 +85,27 @@ public final class DisFlow implements FlowEstimator {
         }
     }
 
-    private Mat prepared(RgbImage picture, int width, int height) {
+    private Mat prepared(RgbImage image, int width, int height) {
         for (Iterator<Prepared> kept = recent.iterator(); kept.hasNext(); ) {
             Prepared one = kept.next();
-            if (one.picture().pixels() == picture.pixels()) {
+            if (one.image().pixels() == image.pixels()) {
                 kept.remove();
                 recent.addFirst(one);
                 return one.grey();
             }
         }
         Mat target =
-                recent.size() < KEPT_PICTURES ? new Mat() : recent.removeLast().grey();
-        prepare(picture, width, height, target);
-        recent.addFirst(new Prepared(picture, target));
+                recent.size() < KEPT_IMAGES ? new Mat() : recent.removeLast().grey();
+        prepare(image, width, height, target);
+        recent.addFirst(new Prepared(image, target));
         return target;
     }
 
-    private void prepare(RgbImage picture, int width, int height, Mat target) {
-        colour.create(picture.height(), picture.width(), opencv_core.CV_8UC3);
-        colour.data().put(picture.pixels());
+    private void prepare(RgbImage image, int width, int height, Mat target) {
+        colour.create(image.height(), image.width(), opencv_core.CV_8UC3);
+        colour.data().put(image.pixels());
         opencv_imgproc.cvtColor(colour, grey, opencv_imgproc.COLOR_RGB2GRAY);
-        if (width != picture.width() || height != picture.height()) {
+        if (width != image.width() || height != image.height()) {
             try (Mat reduced = new Mat();
                     Size size = new Size(width, height)) {
                 opencv_imgproc.resize(grey, reduced, size, 0, 0, opencv_imgproc.INTER_AREA);

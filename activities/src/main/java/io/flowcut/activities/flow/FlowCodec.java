@@ -56,11 +56,7 @@ public final class FlowCodec {
         HalfFloat.write(kept, buffer);
     }
 
-    /**
-     * Decodes the flow of a frame.
-     *
-     * @throws FlowCutException of type Storage when the bytes are no flow record of this version
-     */
+    /** @throws FlowCutException of type Storage when the bytes are no flow record of this version */
     public static FlowPair decode(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         if (bytes.length < HEADER || buffer.getInt() != MAGIC || buffer.getInt() != VERSION) {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.flow;
 
 import io.flowcut.activities.image.RgbImage;
+import java.util.Arrays;
 
 /**
  * Draws a flow field with the Middlebury colour wheel (Baker et al., A Database and Evaluation Methodology for Optical
@@ -67,11 +68,7 @@ public final class FlowColourWheel {
     }
 
     private static float[] makeWheel() {
-        int columns = 0;
-        for (int steps : STEPS) {
-            columns += steps;
-        }
-        float[] colours = new float[3 * columns];
+        float[] colours = new float[3 * Arrays.stream(STEPS).sum()];
         int column = 0;
         for (int arc = 0; arc < STEPS.length; arc++) {
             for (int step = 0; step < STEPS[arc]; step++, column++) {

@@ -2,7 +2,6 @@ package io.flowcut.activities.flow;
 
 import io.flowcut.activities.base.step.FrameMethod;
 import io.flowcut.activities.image.RgbImage;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Estimates dense optical flow between two images of the same size. */
@@ -16,10 +15,6 @@ public interface FlowEstimator extends FrameMethod {
      * @return one field a pair, in order
      */
     default List<FlowField> estimateAll(List<ImagePair> pairs) {
-        List<FlowField> fields = new ArrayList<>(pairs.size());
-        for (ImagePair pair : pairs) {
-            fields.add(estimate(pair.from(), pair.to()));
-        }
-        return fields;
+        return pairs.stream().map(pair -> estimate(pair.from(), pair.to())).toList();
     }
 }

@@ -14,6 +14,7 @@ import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
@@ -70,12 +71,9 @@ public final class DatasetActivitiesImpl implements DatasetActivities {
     public StepStats exportMasks(ExportRequest request) {
         return ActivityBoundary.call(progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-                VideoResult video = CheckedTracks.applyQuickly(
-                        outputs,
-                        request.output(),
-                        request.video(),
-                        request.config().matching(),
-                        store);
+                MatchingConfig matching = request.config().matching();
+                VideoResult video =
+                        CheckedTracks.applyQuickly(outputs, request.output(), request.video(), matching, store);
                 export.process(video, new OutputFolder(outputs, request.output()), progress);
                 return StepStats.timed("export", time.seconds());
             }

@@ -67,20 +67,14 @@ public final class DatasetAssembly {
         outcomes = new Outcomes(store);
     }
 
-    /**
-     * Writes the dataset.
-     *
-     * @param checked what people corrected, which takes the place of what was found
-     * @param progress is told the videos, tracks and segments that were written
-     * @throws FlowCutException of type BadInput when no video was labelled
-     */
+    /** Writes a dataset whose labels were made as the configuration says. */
     public DatasetResult process(
             AssembleRequest request, OutputFolder output, CheckedTracks checked, StepProgress progress) {
         return process(request, request.config().labelledBy(), output, checked, progress);
     }
 
     /**
-     * Writes a dataset whose labels were made in another way than the configuration says.
+     * Writes the dataset.
      *
      * @param labelledBy how the labels were made
      * @param checked what people corrected, which takes the place of what was found
@@ -101,9 +95,7 @@ public final class DatasetAssembly {
             String what = totals.failed() == 1 ? " could not be labelled: " : " could be labelled; the first: ";
             throw badInput(request.name(), number + what + totals.firstFailure());
         }
-        Iterable<VideoResult> videos = outcomes.labelled(corrected);
-        StepProgress entries = progress.tally("entries written");
-        Runnable passed = () -> entries.finished(0);
+        Entries entries = new Entries(outcomes.labelled(corrected), checked, totals, progress);
         checked.write();
         checked.unapplied().forEach(totals::warnFirst);
         output.tidy("");
@@ -120,15 +112,18 @@ public final class DatasetAssembly {
             String method = totals.hasPrompts()
                     ? Provenance.of(labelledBy).withPrompts().toString()
                     : labelledBy;
-            writeAnnotations(
-                    videos,
-                    passed,
-                    progress,
-                    writer(annotations, digest, "FlowCut labels of " + name, method, namedBy, classes),
-                    checked,
-                    totals);
-            writeSegments(
-                    videos, passed, writer(segments, digest, "FlowCut segments of " + name, method, namedBy, classes));
+            entries.writeAnnotations(new YouTubeVisWriter(
+                    new DigestOutputStream(annotations.stream(), digest),
+                    "FlowCut labels of " + name,
+                    method,
+                    namedBy,
+                    classes));
+            entries.writeSegments(new YouTubeVisWriter(
+                    new DigestOutputStream(segments.stream(), digest),
+                    "FlowCut segments of " + name,
+                    method,
+                    namedBy,
+                    classes));
             labels = Sha256.finish(digest);
             output.deleteSummaryOfOtherLabels(labels);
             segments.commit();
@@ -143,72 +138,116 @@ public final class DatasetAssembly {
         return totals.result(corrected, labels, classes);
     }
 
-    private static YouTubeVisWriter writer(
-            FileSystem.Draft file,
-            MessageDigest digest,
-            String description,
-            String labelledBy,
-            @Nullable String namedBy,
-            List<String> classes)
-            throws IOException {
-        return new YouTubeVisWriter(
-                new DigestOutputStream(file.stream(), digest), description, labelledBy, namedBy, classes);
-    }
+    /** Writes the entries of both files. Each lists its videos first, and then their objects. */
+    private final class Entries {
+        private final Iterable<VideoResult> videos;
+        private final CheckedTracks checked;
+        private final DatasetTotals totals;
+        private final StepProgress progress;
+        private final StepProgress written;
 
-    private void writeAnnotations(
-            Iterable<VideoResult> videos,
-            Runnable passed,
-            StepProgress progress,
-            YouTubeVisWriter writer,
-            CheckedTracks checked,
-            DatasetTotals totals)
-            throws IOException {
-        // Of long videos alone; there may be millions of others.
-        Map<String, List<FrameRange>> parts = new HashMap<>();
-        try (writer) {
-            for (VideoResult video : videos) {
-                VideoInfo info = video.info();
-                String id = info.source().videoId();
-                List<String> files = ComputedList.of(names.of(info), name -> file(info, name));
-                if (info.frames() <= VideoParts.LONGEST) {
-                    writer.video(info.width(), info.height(), files);
-                } else {
-                    parts.put(id, parts(video, progress, totals));
-                    for (FrameRange part : parts.get(id)) {
-                        List<String> own = files.subList(part.first(), part.end());
-                        writer.part(info.width(), info.height(), own, part.first());
+        Entries(Iterable<VideoResult> videos, CheckedTracks checked, DatasetTotals totals, StepProgress progress) {
+            this.videos = videos;
+            this.checked = checked;
+            this.totals = totals;
+            this.progress = progress;
+            written = progress.tally("entries written");
+        }
+
+        void writeAnnotations(YouTubeVisWriter writer) throws IOException {
+            // Of long videos alone; there may be millions of others.
+            Map<String, List<FrameRange>> parts = new HashMap<>();
+            try (writer) {
+                for (VideoResult video : videos) {
+                    VideoInfo info = video.info();
+                    List<String> files = ComputedList.of(names.of(info), name -> file(video, name));
+                    if (info.frames() <= VideoParts.LONGEST) {
+                        writer.video(info.width(), info.height(), files);
+                    } else {
+                        parts.put(video.videoId(), parts(video));
+                        for (FrameRange part : parts.get(video.videoId())) {
+                            writer.part(
+                                    info.width(), info.height(), files.subList(part.first(), part.end()), part.first());
+                        }
                     }
+                    written.finished(0);
                 }
-                passed.run();
+                Set<String> hidden = new HashSet<>();
+                int number = 0;
+                for (VideoResult video : videos) {
+                    VideoInfo info = video.info();
+                    List<FrameRange> ranges =
+                            parts.getOrDefault(video.videoId(), List.of(new FrameRange(0, info.frames())));
+                    int before = number;
+                    VideoTracks.forEach(store, video, progress, track -> {
+                        boolean prompted = info.source().prompts().isPresent();
+                        if (prompted && track.id() > MaskExport.MAX_ID && hidden.add(video.videoId())) {
+                            totals.warnFirst(video.videoId()
+                                    + ": tracks keep the ids of their prompts, and masks/ has no room for those above "
+                                    + MaskExport.MAX_ID);
+                        }
+                        boolean byPerson = checked.isChecked(info, track.id()) || VideoTracks.isGiven(info, track);
+                        writeTrack(track, before, ranges, byPerson, writer);
+                        totals.countTrack(track.className());
+                        written.finished(0);
+                    });
+                    number += ranges.size();
+                    written.finished(0);
+                }
             }
-            Set<String> hidden = new HashSet<>();
-            int number = 0;
-            for (VideoResult video : videos) {
-                List<FrameRange> ranges = parts.getOrDefault(
-                        video.info().source().videoId(),
-                        List.of(new FrameRange(0, video.info().frames())));
+        }
 
-                int before = number;
-                VideoTracks.forEach(store, video, progress, track -> {
-                    boolean prompted = video.info().source().prompts().isPresent();
-                    if (prompted
-                            && track.id() > MaskExport.MAX_ID
-                            && hidden.add(video.info().source().videoId())) {
-                        totals.warnFirst(video.info().source().videoId()
-                                + ": tracks keep the ids of their prompts, and masks/ has no room for those above "
-                                + MaskExport.MAX_ID);
+        private List<FrameRange> parts(VideoResult video) {
+            LongAdder bytes = new LongAdder();
+            List<FrameRange> spans = new ArrayList<>();
+            StepProgress read = progress.counting("tracks read", video.trackCount());
+            VideoTracks.forEach(store, video, progress, track -> {
+                spans.add(track.span());
+                track.masks().forEach(mask -> bytes.add(VideoParts.bytes(mask.mask())));
+                read.finished(spans.size());
+            });
+            List<FrameRange> parts = VideoParts.of(video.info().frames(), spans, bytes.sum() > wholeBytes);
+            long cut = spans.stream()
+                    .filter(span -> span.end()
+                            > parts.get(VideoParts.partOf(span.first(), parts)).end())
+                    .count();
+            if (cut > 0) {
+                totals.warnFirst(video.videoId() + ": " + cut + " tracks are in several parts of "
+                        + OutputNames.ANNOTATIONS + "; count only annotations that are not marked \"continued\"");
+            }
+            return parts;
+        }
+
+        void writeSegments(YouTubeVisWriter writer) throws IOException {
+            try (writer) {
+                for (VideoResult video : videos) {
+                    VideoInfo info = video.info();
+                    List<String> frameNames = names.of(info);
+                    try (JsonLines.Reader<Frames> segments = JsonLines.open(store, video.segments(), Frames.class)) {
+                        while (segments.hasNext()) {
+                            List<Integer> frames = segments.next().frames();
+                            List<String> files = frames.stream()
+                                    .map(frame -> file(video, frameNames.get(frame)))
+                                    .toList();
+                            writer.segment(info.width(), info.height(), files, video.videoId(), frames);
+                            written.finished(0);
+                        }
                     }
-                    writeTrack(
-                            track,
-                            before,
-                            ranges,
-                            checked.isChecked(video.info(), track.id()) || VideoTracks.isGiven(video.info(), track),
-                            writer);
-                    totals.count(track.className());
-                    passed.run();
-                });
-                number += ranges.size();
-                passed.run();
+                    written.finished(0);
+                }
+                long segment = 0;
+                for (VideoResult video : videos) {
+                    RecentMasks masks =
+                            new RecentMasks(video.info().width(), video.info().height());
+                    try (JsonLines.Reader<Unparsed> segments =
+                            JsonLines.open(store, video.segments(), Unparsed.class)) {
+                        while (segments.hasNext()) {
+                            writer.objects(++segment, segments.next().parse(masks));
+                            written.finished(0);
+                        }
+                    }
+                    written.finished(0);
+                }
             }
         }
     }
@@ -227,27 +266,6 @@ public final class DatasetAssembly {
         }
     }
 
-    private List<FrameRange> parts(VideoResult video, StepProgress progress, DatasetTotals totals) {
-        LongAdder bytes = new LongAdder();
-        List<FrameRange> spans = new ArrayList<>();
-        StepProgress read = progress.counting("tracks read", video.trackCount());
-        VideoTracks.forEach(store, video, progress, track -> {
-            spans.add(track.span());
-            track.masks().forEach(mask -> bytes.add(VideoParts.bytes(mask.mask())));
-            read.finished(spans.size());
-        });
-        List<FrameRange> parts = VideoParts.of(video.info().frames(), spans, bytes.sum() > wholeBytes);
-        long cut = spans.stream()
-                .filter(span -> span.end()
-                        > parts.get(VideoParts.partOf(span.first(), parts)).end())
-                .count();
-        if (cut > 0) {
-            totals.warnFirst(video.info().source().videoId() + ": " + cut + " tracks are in several parts of "
-                    + OutputNames.ANNOTATIONS + "; count only annotations that are not marked \"continued\"");
-        }
-        return parts;
-    }
-
     /** A stored {@link Segment} without its masks, which take long to read. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     private record Frames(List<Integer> frames) {}
@@ -257,64 +275,23 @@ public final class DatasetAssembly {
         private record Instance(
                 double score,
                 List<RunLengths> masks,
-                @Nullable String category) {}
-
-        Segment parse(RecentMasks masks) {
-            return new Segment(
-                    frames,
-                    objects.stream()
-                            .map(object -> new Segment.SegmentObject(
-                                    object.score(),
-                                    object.masks().stream()
-                                            .map(mask -> masks.parse(mask.counts()))
-                                            .toList(),
-                                    object.category()))
-                            .toList());
+                @Nullable String category) {
+            Segment.SegmentObject parse(RecentMasks recent) {
+                return new Segment.SegmentObject(
+                        score,
+                        masks.stream().map(mask -> recent.parse(mask.counts())).toList(),
+                        category);
+            }
         }
-    }
 
-    private void writeSegments(Iterable<VideoResult> videos, Runnable passed, YouTubeVisWriter writer)
-            throws IOException {
-        try (writer) {
-            for (VideoResult video : videos) {
-                VideoInfo info = video.info();
-                List<String> frameNames = names.of(info);
-                try (JsonLines.Reader<Frames> segments = JsonLines.open(store, video.segments(), Frames.class)) {
-                    while (segments.hasNext()) {
-                        List<Integer> frames = segments.next().frames();
-                        List<String> files = frames.stream()
-                                .map(frame -> file(info, frameNames.get(frame)))
-                                .toList();
-                        writer.segment(
-                                info.width(),
-                                info.height(),
-                                files,
-                                info.source().videoId(),
-                                frames);
-                        passed.run();
-                    }
-                }
-                passed.run();
-            }
-            long segment = 0;
-            for (VideoResult video : videos) {
-                RecentMasks masks =
-                        new RecentMasks(video.info().width(), video.info().height());
-                try (JsonLines.Reader<Unparsed> segments = JsonLines.open(store, video.segments(), Unparsed.class)) {
-                    while (segments.hasNext()) {
-                        Segment next = segments.next().parse(masks);
-                        segment++;
-                        writer.objects(segment, next);
-                        passed.run();
-                    }
-                }
-                passed.run();
-            }
+        Segment parse(RecentMasks recent) {
+            return new Segment(
+                    frames, objects.stream().map(object -> object.parse(recent)).toList());
         }
     }
 
     /** As in YouTube-VIS, where every frame is a JPEG in its video's folder. */
-    private static String file(VideoInfo info, String frameName) {
-        return info.source().videoId() + "/" + frameName + ".jpg";
+    private static String file(VideoResult video, String frameName) {
+        return video.videoId() + "/" + frameName + ".jpg";
     }
 }

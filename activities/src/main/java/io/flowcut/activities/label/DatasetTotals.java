@@ -59,7 +59,7 @@ final class DatasetTotals {
     }
 
     private void add(VideoResult video) {
-        String videoId = video.info().source().videoId();
+        String videoId = video.videoId();
         frames += video.info().labelled().count();
         masks += video.maskCount();
         tracks += video.trackCount();
@@ -69,19 +69,14 @@ final class DatasetTotals {
         unnamed |= video.naming().isEmpty() && video.trackCount() > 0;
         prompted |= video.info().source().prompts().isPresent();
         leftOut += video.naming().map(Naming::leftOut).orElse(0);
-        for (StepStats step : video.stats()) {
-            stats.merge(step.step(), step, StepStats::plus);
-        }
-        for (String warning : video.info().warnings()) {
-            warn(videoId + ": " + warning);
-        }
+        video.stats().forEach(step -> stats.merge(step.step(), step, StepStats::plus));
+        video.info().warnings().forEach(warning -> warn(videoId + ": " + warning));
         if (video.trackCount() > MaskExport.MAX_ID) {
             warn(videoId + ": " + video.trackCount() + " tracks; masks/ shows the best " + MaskExport.MAX_ID);
         }
     }
 
-    /** Counts a track of a class. */
-    void count(String className) {
+    void countTrack(String className) {
         byClass.merge(className, 1L, Long::sum);
     }
 

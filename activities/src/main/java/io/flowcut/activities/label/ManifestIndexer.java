@@ -44,8 +44,6 @@ final class ManifestIndexer {
     }
 
     /**
-     * Splits a manifest.
-     *
      * @param progress is told the number of videos
      * @throws FlowCutException of type BadInput when a line holds no video, or one whose id cannot be a folder name
      */

@@ -25,23 +25,15 @@ import java.util.function.ToIntFunction;
  * its track, where masks overlap as {@link LayeredMasks} has it. Tracks with an id above {@link #MAX_ID} have no index
  * and are left out; ids are given out best first.
  */
-public final class MaskExport {
-    /** The highest track id that a palette picture can show. */
+public record MaskExport(ArtifactStore store, FrameNames names) {
+    /** The highest track id that a palette image can show. */
     public static final int MAX_ID = LayeredMasks.MAX_LABEL;
 
-    private final ArtifactStore store;
-    private final FrameNames names;
-
-    public MaskExport(ArtifactStore store, FrameNames names) {
-        this.store = store;
-        this.names = names;
-    }
-
     /**
-     * Writes the pictures of a video, in place of earlier ones.
+     * Writes the images of a video, in place of earlier ones.
      *
      * @param progress is told the finished frames, and the pages of a long video's masks
-     * @return number of pictures
+     * @return number of images
      */
     public int process(VideoResult video, OutputFolder output, StepProgress progress) {
         return process(video, output, name -> Optional.empty(), progress);
@@ -51,9 +43,8 @@ public final class MaskExport {
     public int process(
             VideoResult video, OutputFolder output, Function<String, Optional<byte[]>> earlier, StepProgress progress) {
         List<String> frameNames = names.of(video.info());
-        String folder = OutputNames.MASKS + "/"
-                + SafeNames.require(video.info().source().videoId(), "video id") + "/";
-        output.tidy(OutputNames.MASKS + "/" + video.info().source().videoId());
+        String folder = OutputNames.MASKS + "/" + SafeNames.require(video.videoId(), "video id") + "/";
+        output.tidy(OutputNames.MASKS + "/" + video.videoId());
         LabelledFrames labelled = video.info().labelled();
         StepProgress written = progress.counting("masks written", labelled.count());
         try (MaskSpill spill = MaskSpill.beside(store, progress)) {

@@ -4,17 +4,17 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.probe.VideoProber;
-import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Takes a video through the steps of {@code flowcut predict} on this thread, for work that is an activity itself. The steps have the same keys as
@@ -33,23 +33,7 @@ public final class VideoPredictor {
         this.host = host;
         this.networks = networks;
         this.prober = prober;
-        PipelineConfig d = PipelineConfig.DEFAULT;
-        config = new PipelineConfig(
-                d.chunk(),
-                d.flow(),
-                d.features(),
-                d.ncut(),
-                d.crf(),
-                d.matching(),
-                prediction,
-                d.dataset(),
-                d.outline(),
-                d.footage(),
-                d.classes(),
-                d.instances(),
-                d.detector(),
-                d.prompts(),
-                FixedConfig.DEFAULT);
+        config = Settings.with(PipelineConfig.DEFAULT, Map.of("prediction", prediction));
         chunks = new ChunkActivitiesImpl(host, networks);
         videos = new VideoActivitiesImpl(prober, host, networks);
     }
@@ -77,7 +61,6 @@ public final class VideoPredictor {
         }
         ChunkRequest all = new ChunkRequest(video, new FrameRange(0, video.frames()), config);
         List<Integer> shots = videos.findObjects(all, progress).shots();
-        MatchingResult matched = videos.matchMasks(all, progress);
-        return matched.of(video, List.of(), shots);
+        return videos.matchMasks(all, progress).of(video, List.of(), shots);
     }
 }

@@ -36,27 +36,20 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
                 ? List.of(ShippedModel.OBJECTNESS.use(), ShippedModel.FUSION.use())
                 : List.of();
         try (FlowEstimator estimator = networks.flow(plan.flow())) {
-            return new VideoWork(
-                    new VideoKeys(
-                            view,
-                            config,
-                            estimator.identity(),
-                            shipped.isEmpty() ? "" : shipped.get(0).sha256()),
-                    plan.proposers(),
-                    plan.flow(),
-                    Stream.concat(estimator.model().stream(), shipped.stream()).toList());
+            String objectness = shipped.isEmpty() ? "" : shipped.get(0).sha256();
+            VideoKeys keys = new VideoKeys(view, config, estimator.identity(), objectness);
+            List<ModelUse> models =
+                    Stream.concat(estimator.model().stream(), shipped.stream()).toList();
+            return new VideoWork(keys, plan.proposers(), plan.flow(), models);
         }
     }
 
     /** The same with those proposers alone that have work in this video, whose shots are known. */
     VideoWork applicable(Host host, StepProgress progress) {
-        return new VideoWork(
-                keys,
-                proposers.stream()
-                        .filter(proposer -> proposer.applies(keys, host, progress))
-                        .toList(),
-                flow,
-                flowModels);
+        List<Proposer> applying = proposers.stream()
+                .filter(proposer -> proposer.applies(keys, host, progress))
+                .toList();
+        return new VideoWork(keys, applying, flow, flowModels);
     }
 
     /** The weakest proposer's come first, since a stronger one may add to its objects. */

@@ -55,9 +55,9 @@ public record BinaryMask(int width, int height, byte[] pixels) {
         return area;
     }
 
-    /** Fills holes in place: 4-connected regions outside the mask that do not touch the border of the picture. */
+    /** Fills holes in place: 4-connected regions outside the mask that do not touch the border of the image. */
     public void fillHoles() {
-        // What touches the border of the mask's box is open to that of the picture.
+        // What touches the border of the mask's box is open to that of the image.
         box().ifPresent(box -> {
             BinaryMask part = cut(box);
             part.fillFromBorder();

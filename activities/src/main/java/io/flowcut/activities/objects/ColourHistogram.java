@@ -39,10 +39,7 @@ public final class ColourHistogram {
         if (counts.length != BINS) {
             throw new IllegalArgumentException("not " + BINS + " bins: " + counts.length);
         }
-        long largest = 0;
-        for (int count : counts) {
-            largest = Math.max(largest, count);
-        }
+        long largest = Arrays.stream(counts).reduce(0, Math::max);
         byte[] bins = new byte[BINS];
         for (int i = 0; largest > 0 && i < BINS; i++) {
             bins[i] = (byte) ((255L * counts[i] + largest / 2) / largest);

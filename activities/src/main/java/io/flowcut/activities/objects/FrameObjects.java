@@ -41,11 +41,8 @@ public record FrameObjects(
 
     /** The objects from a score on. */
     public FrameObjects from(double minScore) {
-        return new FrameObjects(
-                frame,
-                width,
-                height,
-                objects.stream().filter(mask -> mask.score() >= minScore).toList(),
-                partial);
+        List<FrameObject> kept =
+                objects.stream().filter(mask -> mask.score() >= minScore).toList();
+        return new FrameObjects(frame, width, height, kept, partial);
     }
 }

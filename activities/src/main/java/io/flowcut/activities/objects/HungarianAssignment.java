@@ -13,8 +13,6 @@ public final class HungarianAssignment {
     private HungarianAssignment() {}
 
     /**
-     * Solves one assignment.
-     *
      * @param cost cost of giving row i column j, finite; all rows of one length; not changed
      * @return per row its column, or -1 for the rows that are left over when there are more rows than columns
      */

@@ -14,11 +14,7 @@ public final class KeyFrameCodec {
                 .orElse(new byte[0]);
     }
 
-    /**
-     * Reads a record back.
-     *
-     * @throws io.flowcut.workflows.error.FlowCutException of type Storage when it is none
-     */
+    /** @throws io.flowcut.workflows.error.FlowCutException of type Storage when it is none */
     public Optional<FrameObjects> decode(byte[] record) {
         return record.length == 0
                 ? Optional.empty()

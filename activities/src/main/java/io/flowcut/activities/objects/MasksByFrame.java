@@ -30,12 +30,8 @@ public final class MasksByFrame<T> {
             if (masks.isEmpty()) {
                 continue;
             }
-            Span<T> span = new Span<>(
-                    i,
-                    tracks.get(i),
-                    masks,
-                    masks.get(0).frame(),
-                    masks.get(masks.size() - 1).frame());
+            int last = masks.get(masks.size() - 1).frame();
+            Span<T> span = new Span<>(i, tracks.get(i), masks, masks.get(0).frame(), last);
             for (int block = span.first() / BLOCK; block <= span.last() / BLOCK; block++) {
                 blocks.computeIfAbsent(block, none -> new ArrayList<>(2)).add(span);
             }

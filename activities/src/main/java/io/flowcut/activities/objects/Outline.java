@@ -1,9 +1,12 @@
 package io.flowcut.activities.objects;
 
+import com.google.common.primitives.Doubles;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 
 /**
  * The outline of a mask as one polygon, which is all that annotation tools have for an object in a frame. Lines run through the
@@ -41,15 +44,15 @@ public final class Outline {
      */
     public static double[] of(Rle mask) {
         List<double[]> exact = new Outline(mask.decode()).rings();
-        List<double[]> simple = new ArrayList<>();
-        for (double[] ring : exact) {
-            double[] simplified = simplify(ring);
-            if (simplified.length >= 6) {
-                simple.add(simplified);
-            }
-        }
+        List<double[]> simple = exact.stream()
+                .map(Outline::simplify)
+                .filter(ring -> ring.length >= 6)
+                .toList();
         Comparator<double[]> bySize = Comparator.comparingInt(ring -> ring.length);
-        return simple.isEmpty() ? exact.stream().max(bySize).orElseThrow() : joined(simple);
+        return simple.stream()
+                .reduce(Outline::join)
+                .or(() -> exact.stream().max(bySize))
+                .orElseThrow();
     }
 
     /** Every part and every hole; each has a pixel below its upper side, where it is found. */
@@ -66,8 +69,7 @@ public final class Outline {
     }
 
     private double[] follow(int startX, int startY) {
-        double[] ring = new double[64];
-        int length = 0;
+        DoubleStream.Builder ring = DoubleStream.builder();
         int x = startX;
         int y = startY;
         int direction = 0;
@@ -75,11 +77,7 @@ public final class Outline {
             if (direction == 0) {
                 seen[y * width + x] = true;
             }
-            if (length == ring.length) {
-                ring = Arrays.copyOf(ring, 2 * length);
-            }
-            ring[length++] = x + STEP_X[direction] / 2.0;
-            ring[length++] = y + STEP_Y[direction] / 2.0;
+            ring.add(x + STEP_X[direction] / 2.0).add(y + STEP_Y[direction] / 2.0);
             x += STEP_X[direction];
             y += STEP_Y[direction];
             // Left first, so that pixels that touch at a corner are one part.
@@ -88,7 +86,7 @@ public final class Outline {
                 direction = (direction + 1) % 4;
             }
         } while (x != startX || y != startY || direction != 0);
-        return Arrays.copyOf(ring, length);
+        return ring.build().toArray();
     }
 
     /** Whether a step from a corner has the mask to its right and none to its left. */
@@ -117,15 +115,10 @@ public final class Outline {
         kept[farthest] = true;
         keep(ring, 0, farthest, kept);
         keep(ring, farthest, corners, kept);
-        double[] simple = new double[ring.length];
-        int length = 0;
-        for (int i = 0; i < corners; i++) {
-            if (kept[i]) {
-                simple[length++] = ring[2 * i];
-                simple[length++] = ring[2 * i + 1];
-            }
-        }
-        return Arrays.copyOf(simple, length);
+        return IntStream.range(0, ring.length)
+                .filter(i -> kept[i / 2])
+                .mapToDouble(i -> ring[i])
+                .toArray();
     }
 
     private static void keep(double[] ring, int from, int to, boolean[] kept) {
@@ -160,14 +153,6 @@ public final class Outline {
         return x * x + y * y;
     }
 
-    private static double[] joined(List<double[]> rings) {
-        double[] all = rings.get(0);
-        for (double[] ring : rings.subList(1, rings.size())) {
-            all = join(all, ring);
-        }
-        return all;
-    }
-
     /** Goes from the nearest corner over to the ring, around it, and back the same way. */
     private static double[] join(double[] all, double[] ring) {
         int from = 0;
@@ -183,14 +168,10 @@ public final class Outline {
                 }
             }
         }
-        double[] joined = new double[all.length + ring.length + 4];
-        System.arraycopy(all, 0, joined, 0, from + 2);
-        int at = from + 2;
-        System.arraycopy(ring, to, joined, at, ring.length - to);
-        at += ring.length - to;
-        System.arraycopy(ring, 0, joined, at, to + 2);
-        at += to + 2;
-        System.arraycopy(all, from, joined, at, all.length - from);
-        return joined;
+        return Doubles.concat(
+                Arrays.copyOf(all, from + 2),
+                Arrays.copyOfRange(ring, to, ring.length),
+                Arrays.copyOf(ring, to + 2),
+                Arrays.copyOfRange(all, from, all.length));
     }
 }

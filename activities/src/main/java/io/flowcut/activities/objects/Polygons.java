@@ -1,8 +1,8 @@
 package io.flowcut.activities.objects;
 
-import java.util.ArrayList;
-import java.util.Arrays;
+import io.flowcut.workflows.video.Bisection;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Fills polygons the way COCO's mask API defines it (T.-Y. Lin et al., "Microsoft COCO: Common Objects in Context",
@@ -19,8 +19,7 @@ public final class Polygons {
 
     private final int width;
     private final int height;
-    private int[] crossings = new int[64];
-    private int count;
+    private final IntStream.Builder crossings = IntStream.builder();
 
     private Polygons(int width, int height) {
         this.width = width;
@@ -33,11 +32,9 @@ public final class Polygons {
      * @param polygons at least one; x and y in pixels of each corner in turn, the last joined to the first
      */
     public static Rle rasterize(List<double[]> polygons, int width, int height) {
-        List<Rle> filled = new ArrayList<>(polygons.size());
-        for (double[] polygon : polygons) {
-            filled.add(new Polygons(width, height).fill(polygon));
-        }
-        return Rle.union(filled);
+        return Rle.union(polygons.stream()
+                .map(polygon -> new Polygons(width, height).fill(polygon))
+                .toList());
     }
 
     private Rle fill(double[] polygon) {
@@ -46,14 +43,11 @@ public final class Polygons {
             int next = (i + 1) % corners;
             cross(grid(polygon[2 * i]), grid(polygon[2 * i + 1]), grid(polygon[2 * next]), grid(polygon[2 * next + 1]));
         }
-        Arrays.sort(crossings, 0, count);
-        int[] runs = new int[count + 1];
-        int position = 0;
-        for (int i = 0; i < count; i++) {
-            runs[i] = crossings[i] - position;
-            position = crossings[i];
+        crossings.add(width * height);
+        int[] runs = crossings.build().sorted().toArray();
+        for (int i = runs.length - 1; i > 0; i--) {
+            runs[i] -= runs[i - 1];
         }
-        runs[count] = width * height - position;
         return Rle.ofCounts(width, height, runs);
     }
 
@@ -95,25 +89,12 @@ public final class Polygons {
     /** The first step down a steep line after which it is on the other side of x + 1/2 than it began. */
     private static int stepOver(int x, int fromX, double slope, int steps) {
         boolean beganLeft = fromX <= x;
-        int low = 0;
-        int high = steps;
-        while (high - low > 1) {
-            int middle = (low + high) >>> 1;
-            if (at(fromX, slope, middle) <= x == beganLeft) {
-                low = middle;
-            } else {
-                high = middle;
-            }
-        }
-        return high;
+        return 1 + Bisection.count(steps - 1, i -> at(fromX, slope, i + 1) <= x == beganLeft);
     }
 
     private void add(int column, int gridY) {
         double y = (gridY + 0.5) / SCALE - 0.5;
         int row = (int) Math.ceil(Math.max(0, Math.min(height, y)));
-        if (count == crossings.length) {
-            crossings = Arrays.copyOf(crossings, 2 * count);
-        }
-        crossings[count++] = column * height + row;
+        crossings.add(column * height + row);
     }
 }

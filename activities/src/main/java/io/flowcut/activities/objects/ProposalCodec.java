@@ -47,11 +47,7 @@ public final class ProposalCodec {
         });
     }
 
-    /**
-     * Reads a record back.
-     *
-     * @throws FlowCutException of type Storage when it is none
-     */
+    /** @throws FlowCutException of type Storage when it is none */
     public static List<FrameObject> decode(byte[] record) {
         return Deflated.decode("token masks", record, in -> {
             int height = in.readUnsignedShort();

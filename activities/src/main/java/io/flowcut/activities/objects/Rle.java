@@ -290,7 +290,7 @@ public final class Rle {
     /**
      * Writes a value at every pixel inside the mask.
      *
-     * @param target a picture of this mask's size, one byte a pixel, rows from the top
+     * @param target an image of this mask's size, one byte a pixel, rows from the top
      */
     public void paint(byte[] target, byte value) {
         if (target.length != width * height) {
@@ -491,7 +491,7 @@ public final class Rle {
         }
         int[] a = first.counts();
         int[] b = second.counts();
-        // Positions are ends of runs; the picture ends where either list does, as both end at the last pixel.
+        // Positions are ends of runs; the image ends where either list does, as both end at the last pixel.
         int i = 0;
         int j = 0;
         int endA = a[0];

@@ -160,7 +160,7 @@ public record LabelRun(
                 LOG.warn("{} is not that of flowcut label, and says nothing about earlier videos", file);
                 return Optional.empty();
             } catch (IOException e) {
-                throw FlowCutException.storage(file.toString(), "cannot be read: " + e.getMessage(), e);
+                throw FlowCutException.storage(file, "cannot be read: " + e.getMessage(), e);
             }
         });
     }

@@ -90,12 +90,9 @@ public final class PalettePng {
             out.writeLong(SIGNATURE);
             write(out, IHDR, header.array());
             write(out, PLTE, palette());
-            write(
-                    out,
-                    IDAT,
-                    reused(earlier, out.size(), rows)
-                            .orElseGet(
-                                    () -> Deflated.encode(Deflater.DEFAULT_COMPRESSION, packed -> packed.write(rows))));
+            byte[] packed = reused(earlier, out.size(), rows)
+                    .orElseGet(() -> Deflated.encode(Deflater.DEFAULT_COMPRESSION, zip -> zip.write(rows)));
+            write(out, IDAT, packed);
             write(out, IEND, new byte[0]);
         } catch (IOException e) {
             throw new IllegalStateException("memory cannot be written", e);
@@ -151,9 +148,9 @@ public final class PalettePng {
         try {
             return Files.readAllBytes(file);
         } catch (NoSuchFileException e) {
-            throw badInput(file.toString(), "missing");
+            throw badInput(file, "missing");
         } catch (IOException e) {
-            throw badInput(file.toString(), "cannot be read: " + e.getMessage());
+            throw badInput(file, "cannot be read: " + e.getMessage());
         }
     }
 

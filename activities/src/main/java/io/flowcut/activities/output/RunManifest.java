@@ -78,8 +78,6 @@ public record RunManifest(String output, String name, String finished, String di
     }
 
     /**
-     * Reads a manifest.
-     *
      * @param id its name in the store
      * @return empty when it is that of something else than a run into a folder, such as a training
      * @throws FlowCutException of type Storage when it is none

@@ -37,8 +37,6 @@ public final class StoredPages<T> {
     }
 
     /**
-     * Sets values.
-     *
      * @param index the values so far; empty: there are none yet
      * @return the new index
      */

@@ -80,11 +80,7 @@ public record FrameTokens(
         }
     }
 
-    /**
-     * Reads a record.
-     *
-     * @throws FlowCutException of type Storage when it is none
-     */
+    /** @throws FlowCutException of type Storage when it is none */
     public static FrameTokens decode(byte[] record) {
         return Deflated.decode("tokens of a frame", record, in -> {
             int rows = in.readUnsignedShort();

@@ -3,9 +3,9 @@ package io.flowcut.activities.shots;
 import io.flowcut.activities.flow.FlowPair;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Finds hard cuts. A frame begins a shot where the flow cannot explain it: the colours of its tokens differ from those that
@@ -90,13 +90,11 @@ public final class ShotChanges {
     private double around(int index) {
         int from = Math.max(0, index - REACH);
         int to = Math.min(frames - 1, index + REACH + 1);
-        double[] others = new double[to - from - 1];
-        for (int i = from, out = 0; i < to; i++) {
-            if (i != index) {
-                others[out++] = after(i);
-            }
-        }
-        Arrays.sort(others);
+        double[] others = IntStream.range(from, to)
+                .filter(i -> i != index)
+                .mapToDouble(this::after)
+                .sorted()
+                .toArray();
         return others.length == 0 ? 0 : others[(others.length - 1) / 2];
     }
 

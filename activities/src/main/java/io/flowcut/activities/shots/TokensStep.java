@@ -17,7 +17,6 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +31,7 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
     /** Differences of images are smoothed by this many pixels of an image 432 wide. */
     private static final double SMOOTHING = 1.5 / 432;
     /** Differences, in levels of a channel, that noise makes. */
-    private static final float PICTURE_NOISE = 2;
+    private static final float IMAGE_NOISE = 2;
 
     /** Objectness is predicted for every 8th frame, from this one on. */
     private static final int FIRST_PREDICTED = 4;
@@ -87,24 +86,22 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         Input input = new Input(
                 frame,
                 frames.get(frame),
-                picture(pairing.estimatedBack(frame)),
-                picture(pairing.next(frame)),
+                scaled(pairing.estimatedBack(frame)),
+                scaled(pairing.next(frame)),
                 flow.next());
         frames.done(frame);
         return input;
     }
 
-    private Optional<ScaledFrame> picture(OptionalInt frame) {
+    private Optional<ScaledFrame> scaled(OptionalInt frame) {
         return frame.isPresent() ? Optional.of(frames.get(frame.getAsInt())) : Optional.empty();
     }
 
     @Override
     public List<byte[]> compute(List<Input> inputs) {
-        List<byte[]> records = new ArrayList<>(inputs.size());
-        for (Input input : inputs) {
-            records.add(filters.with(filter -> tokens(input, filter)).encode());
-        }
-        return records;
+        return inputs.stream()
+                .map(input -> filters.with(filter -> tokens(input, filter)).encode())
+                .toList();
     }
 
     private FrameTokens tokens(Input input, PlaneFilter filter) {
@@ -114,22 +111,19 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
             throw new IllegalArgumentException("a flow and the frame that it leads to come together");
         }
         Optional<FlowField> any = flow.forward().or(flow::backward);
-        int width = any.map(FlowField::width).orElse(input.frame().picture().width());
-        int height = any.map(FlowField::height).orElse(input.frame().picture().height());
+        int width = any.map(FlowField::width).orElse(input.frame().image().width());
+        int height = any.map(FlowField::height).orElse(input.frame().image().height());
         int rows = FrameTokens.along(height, width, height, FrameTokens.LONGEST);
         int columns = FrameTokens.along(width, width, height, FrameTokens.LONGEST);
         byte[] frame = input.frame().reduced(width, height);
         float[] least = new float[width * height];
         Arrays.fill(least, any.isPresent() ? 1 : 0);
-        if (input.next().isPresent()) {
-            support(frame, input.next().get(), flow.forward().orElseThrow(), filter, least);
-        }
-        if (input.previous().isPresent()) {
-            support(frame, input.previous().get(), flow.backward().orElseThrow(), filter, least);
-        }
+        input.next().ifPresent(next -> support(frame, next, flow.forward().orElseThrow(), filter, least));
+        input.previous()
+                .ifPresent(previous -> support(frame, previous, flow.backward().orElseThrow(), filter, least));
         ObjectnessNetwork.Prediction seen = objectness
                 .filter(one -> input.number() % PREDICTED_EVERY == FIRST_PREDICTED)
-                .map(one -> one.process(input.frame().picture(), rows, columns, filter))
+                .map(one -> one.process(input.frame().image(), rows, columns, filter))
                 .orElse(ObjectnessNetwork.Prediction.NONE);
         return new FrameTokens(
                 rows,
@@ -184,7 +178,7 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         cameraError = filter.blur(cameraError, width, height, 1, sigma);
         flowError = filter.blur(flowError, width, height, 1, sigma);
         for (int i = 0; i < least.length; i++) {
-            float both = cameraError[i] + flowError[i] + PICTURE_NOISE;
+            float both = cameraError[i] + flowError[i] + IMAGE_NOISE;
             least[i] = Math.min(least[i], (cameraError[i] - flowError[i]) / both);
         }
     }

@@ -35,8 +35,7 @@ class TokensStepTest {
         try (TokensStep step = step(source, new FrameRange(first, end), stride, new byte[1])) {
             for (int frame = first; frame < end; frame++) {
                 TokensStep.Input input = step.read(frame);
-                read.add(List.of(
-                        FakeVideo.index(input.frame().picture()), index(input.previous()), index(input.next())));
+                read.add(List.of(FakeVideo.index(input.frame().image()), index(input.previous()), index(input.next())));
             }
         }
         assertThat(source.stillOpen()).isZero();
@@ -44,7 +43,7 @@ class TokensStepTest {
     }
 
     private static int index(Optional<ScaledFrame> picture) {
-        return picture.map(ScaledFrame::picture).map(FakeVideo::index).orElse(NONE);
+        return picture.map(ScaledFrame::image).map(FakeVideo::index).orElse(NONE);
     }
 
     @Test

@@ -12,7 +12,6 @@ import java.util.Map;
 final class ChunkProgress {
     private final VideoInfo info;
     private final PipelineConfig pipeline;
-    private final ChunkConfig config;
     private final ChunkConfig cut;
     private final int stepsOfAChunk;
     private final int stepsOfThePass;
@@ -31,7 +30,6 @@ final class ChunkProgress {
     ChunkProgress(VideoCheckpoint from, PipelineConfig pipeline, ChunkConfig cut, List<Step> pass) {
         info = from.info();
         this.pipeline = pipeline;
-        config = pipeline.chunk();
         this.cut = cut;
         stepsOfAChunk = pipeline.plan().ofChunk().size();
         stepsOfThePass = pass.size();
@@ -45,7 +43,7 @@ final class ChunkProgress {
     }
 
     private int chunks() {
-        return config.chunks(info.frames());
+        return pipeline.chunk().chunks(info.frames());
     }
 
     private long framesBefore(int chunk) {
@@ -53,7 +51,7 @@ final class ChunkProgress {
     }
 
     private long chunksBefore(int chunk) {
-        return config.chunks((int) framesBefore(chunk));
+        return pipeline.chunk().chunks((int) framesBefore(chunk));
     }
 
     /** Takes note of what a step did. */

@@ -22,10 +22,7 @@ final class ChunkWindow {
     private @Nullable TemporalFailure failure;
     private int inWork;
 
-    /**
-     * @param chunks chunks of the video
-     * @param parallelism how many may be in work at a time
-     */
+    /** @param parallelism how many of the chunks may be in work at a time */
     ChunkWindow(int chunks, int parallelism) {
         this.chunks = chunks;
         this.parallelism = parallelism;

@@ -66,35 +66,36 @@ final class HostRun {
 
     /** Masks by SAM. They read the store alone, and what that has lost no other host has. */
     void segment(ChunkRequest window) {
-        run(
+        runSingle(
                 window,
-                (queues, done) -> done.accept(
-                        stubs.outlining(queues.apply(window.config().plan().queue(Step.CRF)))
-                                .to(summary("Segment with SAM", window))
-                                .refineMasks(window)),
-                HostRun::isHostLost,
-                step -> stats.accept(step.as(Step.CRF.label())));
+                Step.CRF.label(),
+                queues -> stubs.outlining(queues.apply(window.config().plan().queue(Step.CRF)))
+                        .to(summary("Segment with SAM", window))
+                        .refineMasks(window));
     }
 
     /** The whole video on one host. Another one goes on with the part that was not stored. */
     void followPrompts(ChunkRequest video) {
-        run(
+        runSingle(
                 video,
-                (queues, done) -> done.accept(
-                        stubs.anyHost(queues.apply(video.config().plan().queue(Step.PROMPTS)))
-                                .to("Follow the prompts")
-                                .followPrompts(video)),
-                HostRun::isHostLost,
-                step -> stats.accept(step.as(Step.PROMPTS.label())));
+                Step.PROMPTS.label(),
+                queues -> stubs.anyHost(queues.apply(video.config().plan().queue(Step.PROMPTS)))
+                        .to("Follow the prompts")
+                        .followPrompts(video));
     }
 
     /** A stage on the whole video, which goes on in the same way. */
     void process(DeclaredStage stage, ChunkRequest video) {
+        runSingle(video, stage.name(), queues -> runStage(stage, video.ofView(), queues));
+    }
+
+    /** One activity that reads the store alone. All its work counts under this name. */
+    private void runSingle(ChunkRequest frames, String name, Function<UnaryOperator<String>, StepStats> activity) {
         run(
-                video,
-                (queues, done) -> done.accept(runStage(stage, video.ofView(), queues)),
+                frames,
+                (queues, done) -> done.accept(activity.apply(queues)),
                 HostRun::isHostLost,
-                step -> stats.accept(step.as(stage.name())));
+                step -> stats.accept(step.as(name)));
     }
 
     private StepStats runStage(DeclaredStage stage, ChunkRequest frames, UnaryOperator<String> queues) {

@@ -72,17 +72,9 @@ public interface VideoActivities {
 
         /** The result of a video with these tracks. */
         public VideoResult of(VideoInfo video, List<StepStats> steps, List<Integer> shots) {
+            VideoInfo info = described.orElse(video);
             return new VideoResult(
-                    described.orElse(video),
-                    chunks,
-                    tracks,
-                    segments,
-                    maskCount,
-                    trackCount,
-                    segmentCount,
-                    steps,
-                    shots,
-                    naming);
+                    info, chunks, tracks, segments, maskCount, trackCount, segmentCount, steps, shots, naming);
         }
 
         public MatchingResult with(VideoInfo video) {
@@ -96,16 +88,9 @@ public interface VideoActivities {
         }
 
         public MatchingResult with(Naming named) {
+            Optional<Naming> given = Optional.of(named);
             return new MatchingResult(
-                    chunks,
-                    tracks,
-                    segments,
-                    maskCount,
-                    trackCount,
-                    segmentCount,
-                    stats,
-                    Optional.of(named),
-                    described);
+                    chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, given, described);
         }
     }
 

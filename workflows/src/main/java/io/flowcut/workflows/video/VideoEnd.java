@@ -34,8 +34,7 @@ public record VideoEnd(
     }
 
     public static VideoEnd labelled(VideoResult result, GpuUse gpu) {
-        return new VideoEnd(
-                result.info().source().videoId(), Optional.of(result), Optional.empty(), gpu, Optional.empty());
+        return new VideoEnd(result.videoId(), Optional.of(result), Optional.empty(), gpu, Optional.empty());
     }
 
     /** A video that failed or was cancelled. */

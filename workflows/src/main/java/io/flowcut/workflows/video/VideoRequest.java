@@ -37,8 +37,7 @@ public record VideoRequest(
 
     /** The same request, to go on from a checkpoint. */
     public VideoRequest resumingFrom(VideoCheckpoint checkpoint) {
-        return new VideoRequest(
-                video, config, dataset, searchAttributes, Optional.of(checkpoint), restarts, reportTo, job);
+        return with(config, Optional.of(checkpoint));
     }
 
     /** The same request with other settings, for the next run of the workflow. */

@@ -58,12 +58,8 @@ public record VideoSource(
 
     /** The same video with other settings, which name no other mask images. */
     public VideoSource with(FootageConfig settings) {
-        return new VideoSource(
-                videoId,
-                uri,
-                frameList,
-                Optional.of(new Choice(settings, choice.orElse(Choice.DEFAULT).masks())),
-                prompts);
+        Choice changed = new Choice(settings, choice.orElse(Choice.DEFAULT).masks());
+        return new VideoSource(videoId, uri, frameList, Optional.of(changed), prompts);
     }
 
     public VideoSource with(PromptsConfig.Labels labels) {

@@ -9,7 +9,6 @@ import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.FootageConfig;
-import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.error.ErrorType;
@@ -124,8 +123,11 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             }
             LOG.warn("{}; what is lost is computed again", cause.message());
         }
-        return Workflow.newContinueAsNewStub(VideoWorkflow.class)
-                .labelVideo(request.startingOver().reportingTo(listener));
+        return continueAsNew(request.startingOver());
+    }
+
+    private VideoResult continueAsNew(VideoRequest request) {
+        return Workflow.newContinueAsNewStub(VideoWorkflow.class).labelVideo(request.reportingTo(listener));
     }
 
     private VideoResult label(VideoRequest request) {
@@ -196,7 +198,6 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
 
     private VideoCheckpoint refine(VideoRequest request, VideoCheckpoint from, VideoStubs stubs) {
         PipelineConfig config = request.ofVideo();
-        OutlineConfig outline = config.outline();
         if (config.plan().queue(Step.CRF).equals(TaskQueues.GPU)
                 && Workflow.getVersion("stretches", Workflow.DEFAULT_VERSION, 1) == 1) {
             return pass(
@@ -208,7 +209,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                     (window, stages, done) -> new HostRun(stubs, status, done).segment(window));
         }
         ActivityStubs<VideoActivities> refining =
-                outline.byNetwork() ? stubs.outlining(config.plan().queue(Step.CRF)) : stubs.video();
+                config.outline().byNetwork() ? stubs.outlining(config.plan().queue(Step.CRF)) : stubs.video();
         return pass(request, from, List.of(Step.CRF), length -> config.chunk(), stubs, (chunk, stages, done) -> {
             status.awaitRunning();
             done.accept(refining.to(VideoStubs.summary("Refine masks", chunk)).refineMasks(chunk));
@@ -237,8 +238,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         if (next < pass.chunks()) {
             // A pause is not carried over: the next run starts when it is over.
             status.awaitRunning();
-            Workflow.newContinueAsNewStub(VideoWorkflow.class)
-                    .labelVideo(request.resumingFrom(state).reportingTo(listener));
+            continueAsNew(request.resumingFrom(state));
         }
         return state;
     }
@@ -250,8 +250,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             Optional<VideoCheckpoint> from =
                     Optional.of(probed).filter(state -> state.info().footage().stride() == 1);
             status.awaitRunning();
-            Workflow.newContinueAsNewStub(VideoWorkflow.class)
-                    .labelVideo(request.with(settings, from).reportingTo(listener));
+            continueAsNew(request.with(settings, from));
         }
     }
 

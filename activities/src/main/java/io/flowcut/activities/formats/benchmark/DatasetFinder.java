@@ -72,8 +72,7 @@ public final class DatasetFinder {
             return new PngDataset(List.of(new Clip(found.getFileName().toString(), found)));
         }
         if (subfolders(found).isEmpty()) {
-            throw badInput(
-                    path.toString(), "no dataset; looked for a YouTube-VIS file, DAVIS, and folders of palette PNGs");
+            throw badInput(path, "no dataset; looked for a YouTube-VIS file, DAVIS, and folders of palette PNGs");
         }
         return new PngDataset(davis(found, UNSUPERVISED, set.orElse("val")));
     }
@@ -95,7 +94,7 @@ public final class DatasetFinder {
 
     private static List<Clip> davis(Path folder, String annotations, List<String> years, List<String> sets) {
         if (!Files.isDirectory(folder)) {
-            throw badInput(folder.toString(), "no such folder");
+            throw badInput(folder, "no such folder");
         }
         Path masks = masks(folder, annotations);
         Optional<Path> images = inDavis(folder, "JPEGImages").map(DatasetFinder::resolution);
@@ -113,7 +112,7 @@ public final class DatasetFinder {
         Path masks = masks(folder, UNSUPERVISED);
         List<String> names = subfolders(masks);
         if (names.isEmpty()) {
-            throw badInput(folder.toString(), "no true masks; expected PNGs, or a folder of them for each clip");
+            throw badInput(folder, "no true masks; expected PNGs, or a folder of them for each clip");
         }
         return names.stream()
                 .map(name -> new Clip(
@@ -150,8 +149,7 @@ public final class DatasetFinder {
                 .toList();
         if (names.isEmpty()) {
             throw badInput(
-                    lists.toString(),
-                    "no list " + String.join(".txt or ", sets) + ".txt below " + String.join(", ", years));
+                    lists, "no list " + String.join(".txt or ", sets) + ".txt below " + String.join(", ", years));
         }
         return names;
     }
@@ -163,13 +161,13 @@ public final class DatasetFinder {
                     .map(line -> SafeNames.require(line.strip(), list.toString()))
                     .toList();
         } catch (IOException e) {
-            throw badInput(list.toString(), "cannot be read: " + e.getMessage());
+            throw badInput(list, "cannot be read: " + e.getMessage());
         }
     }
 
     private static List<String> requireSome(Path source, List<String> names) {
         if (names.isEmpty()) {
-            throw badInput(source.toString(), "no sequence; expected a folder for each");
+            throw badInput(source, "no sequence; expected a folder for each");
         }
         return names;
     }
@@ -185,8 +183,7 @@ public final class DatasetFinder {
         }
         if (subfolders(path).isEmpty()) {
             throw badInput(
-                    path.toString(),
-                    "no ground truth; expected SEQ/gt/gt.txt, gt/SEQ.txt, SEQ.txt or Annotations/SEQ/FRAME.png");
+                    path, "no ground truth; expected SEQ/gt/gt.txt, gt/SEQ.txt, SEQ.txt or Annotations/SEQ/FRAME.png");
         }
         return new TreeMap<>(clips(path).stream().collect(Collectors.toMap(Clip::name, Clip::masks)));
     }
@@ -249,7 +246,7 @@ public final class DatasetFinder {
 
     private static Path existing(Path path) {
         if (!Files.exists(path)) {
-            throw badInput(path.toString(), "no such file or folder");
+            throw badInput(path, "no such file or folder");
         }
         return path;
     }

@@ -43,7 +43,7 @@ public final class FrameFiles {
     public static Map<String, Path> masks(Path folder) {
         Map<String, Path> masks = of(folder, MASKS);
         if (masks.isEmpty()) {
-            throw badInput(folder.toString(), "no such folder, or no PNG in it");
+            throw badInput(folder, "no such folder, or no PNG in it");
         }
         return masks;
     }
@@ -77,7 +77,7 @@ public final class FrameFiles {
         try (Stream<Path> all = Files.list(folder)) {
             return all.filter(entry -> !entry.getFileName().toString().startsWith(".")).sorted().toList().stream();
         } catch (IOException | UncheckedIOException e) {
-            throw badInput(folder.toString(), "the folder cannot be read: " + e.getMessage());
+            throw badInput(folder, "the folder cannot be read: " + e.getMessage());
         }
     }
 
@@ -108,17 +108,17 @@ public final class FrameFiles {
     public static BufferedImage image(Path file) {
         try (ImageInputStream stream = ImageIO.createImageInputStream(file.toFile())) {
             if (stream == null) {
-                throw badInput(file.toString(), "missing");
+                throw badInput(file, "missing");
             }
             Iterator<ImageReader> readers = ImageIO.getImageReaders(stream);
             if (!readers.hasNext()) {
-                throw badInput(file.toString(), "not a JPEG, PNG or BMP image");
+                throw badInput(file, "not a JPEG, PNG or BMP image");
             }
             ImageReader reader = readers.next();
             try {
                 reader.setInput(stream, true, true);
                 if ((long) reader.getWidth(0) * reader.getHeight(0) > MAX_PIXELS) {
-                    throw badInput(file.toString(), "the image is too large");
+                    throw badInput(file, "the image is too large");
                 }
                 return reader.read(0);
             } finally {

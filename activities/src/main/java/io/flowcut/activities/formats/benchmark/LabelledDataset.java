@@ -55,11 +55,9 @@ public interface LabelledDataset {
             if (masks.stream().allMatch(mask -> frames.contains(mask.frame()))) {
                 return Optional.of(this);
             }
-            return Optional.of(masks.stream()
-                            .filter(mask -> frames.contains(mask.frame()))
-                            .toList())
-                    .filter(some -> !some.isEmpty())
-                    .map(some -> new LabelledTrack(id, category, score, crowd, some));
+            List<TrackMask> some =
+                    masks.stream().filter(mask -> frames.contains(mask.frame())).toList();
+            return some.isEmpty() ? Optional.empty() : Optional.of(new LabelledTrack(id, category, score, crowd, some));
         }
     }
 

@@ -17,11 +17,7 @@ public final class MaskFolder {
     private final Map<String, Path> files;
     private final boolean soft;
 
-    /**
-     * Opens a folder.
-     *
-     * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when it cannot be read or holds no PNG
-     */
+    /** @throws io.flowcut.workflows.error.FlowCutException of type BadInput when it cannot be read or holds no PNG */
     public MaskFolder(Path folder) {
         files = FrameFiles.masks(folder);
         List<Path> all = List.copyOf(files.values());
@@ -53,7 +49,7 @@ public final class MaskFolder {
     public LabelMap read(Path file, FrameSize size) {
         LabelMap map = read(file);
         if (map.width() != size.width() || map.height() != size.height()) {
-            throw badInput(file.toString(), map.width() + "x" + map.height() + " among frames of " + size);
+            throw badInput(file, map.width() + "x" + map.height() + " among frames of " + size);
         }
         return map;
     }

@@ -29,12 +29,8 @@ final class PngDataset implements LabelledDataset {
         this.clips = clips;
         for (Clip clip : clips) {
             FrameSize size = new MaskFolder(clip.masks()).size();
-            videos.add(new LabelledVideo(
-                    videos.size(),
-                    clip.name(),
-                    size.width(),
-                    size.height(),
-                    frames(clip).size()));
+            int frames = frames(clip).size();
+            videos.add(new LabelledVideo(videos.size(), clip.name(), size.width(), size.height(), frames));
         }
     }
 
@@ -78,7 +74,7 @@ final class PngDataset implements LabelledDataset {
             }
         }
         if (!unread.isEmpty()) {
-            throw badInput(unread.values().iterator().next().toString(), "there is no image of this name");
+            throw badInput(unread.values().iterator().next(), "there is no image of this name");
         }
         byLabel.forEach((label, masks) -> consumer.accept(new LabelledTrack(label, VisFile.FOREGROUND.id(), 1, masks)));
     }

@@ -9,6 +9,7 @@ import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.workflows.video.Bisection;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -116,12 +117,7 @@ final class VisDataset implements LabelledDataset {
         synchronized String get(int frame) {
             int number = parts.get(0).firstFrame() + frame;
             int before = part;
-            while (number < parts.get(part).firstFrame()) {
-                part--;
-            }
-            while (number >= parts.get(part).firstFrame() + parts.get(part).length()) {
-                part++;
-            }
+            part = Bisection.count(parts.size(), i -> parts.get(i).firstFrame() <= number) - 1;
             current = part == before ? current : file.fileNames(parts.get(part));
             return current.get(number - parts.get(part).firstFrame());
         }

@@ -41,6 +41,8 @@ final class CocoExport extends JsonExport {
     /** Where CVAT and Datumaro look for the number of a track. */
     private record Attributes(long trackId) {}
 
+    private long annotations;
+
     private CocoExport(LabelledDataset dataset) {
         super(dataset);
     }
@@ -62,12 +64,8 @@ final class CocoExport extends JsonExport {
         YouTubeVisWriter.begin(json, DESCRIPTION, null, dataset.namedBy().orElse(null), dataset.categories());
         json.writeArrayFieldStart("videos");
         for (LabelledVideo video : dataset.videos()) {
-            json.writePOJO(new Video(
-                    video.index() + 1,
-                    video.name(),
-                    video.width(),
-                    video.height(),
-                    dataset.coverage(video).ignored()));
+            Rle ignored = dataset.coverage(video).ignored();
+            json.writePOJO(new Video(video.index() + 1, video.name(), video.width(), video.height(), ignored));
         }
         json.writeEndArray();
         json.writeArrayFieldStart("images");
@@ -82,7 +80,6 @@ final class CocoExport extends JsonExport {
         }
         json.writeEndArray();
         json.writeArrayFieldStart("annotations");
-        long[] annotations = new long[1];
         long firstImage = 1;
         for (LabelledVideo video : dataset.videos()) {
             long first = firstImage;
@@ -91,7 +88,7 @@ final class CocoExport extends JsonExport {
                 for (TrackMask mask : track.masks()) {
                     if (mask.mask().area() > 0 && labelled.contains(mask.frame())) {
                         json.writePOJO(new Annotation(
-                                ++annotations[0],
+                                ++annotations,
                                 first + mask.frame(),
                                 video.index() + 1,
                                 objects,

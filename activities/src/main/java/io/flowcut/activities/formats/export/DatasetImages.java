@@ -78,11 +78,7 @@ public final class DatasetImages {
         default void close() {}
     }
 
-    /**
-     * Opens the frames of a video.
-     *
-     * @throws FlowCutException of type BadInput when there are none, or others than were labelled
-     */
+    /** @throws FlowCutException of type BadInput when there are none, or others than were labelled */
     Frames open(LabelledVideo video) {
         SourceVideo source = sources.get(video.name());
         if (source == null) {

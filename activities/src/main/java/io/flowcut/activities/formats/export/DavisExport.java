@@ -61,12 +61,9 @@ final class DavisExport {
 
     private static void write(
             LabelledDataset dataset, LabelledVideo video, List<LabelledTrack> tracks, OutputFolder output) {
-        LayeredMasks masks = new LayeredMasks(
-                video.width(),
-                video.height(),
-                new ComputedList<>(
-                        tracks.size(),
-                        i -> new LayeredMasks.Layer(i + 1, tracks.get(i).masks())));
+        List<LayeredMasks.Layer> layers = new ComputedList<>(
+                tracks.size(), i -> new LayeredMasks.Layer(i + 1, tracks.get(i).masks()));
+        LayeredMasks masks = new LayeredMasks(video.width(), video.height(), layers);
         List<String> names = names(dataset, video);
         Rle ignored = dataset.coverage(video).ignored();
         for (int frame : dataset.labelledFrames(video)) {

@@ -49,21 +49,20 @@ public final class ExampleExport {
     /** Writes {@code CLASS/VIDEO_TRACK.png} for the best tracks of each class; returns how many. */
     private long writeBest(OutputFolder output) {
         Comparator<View> bestFirst = Comparator.comparingDouble(View::score).reversed();
+        Comparator<View> bySize =
+                Comparator.comparingLong(view -> view.mask().mask().area());
         Map<Integer, List<View>> best = new TreeMap<>();
         for (LabelledVideo video : dataset.videos()) {
             dataset.tracks(
                     video,
-                    track -> views(video, track)
-                            .max(Comparator.comparingLong(
-                                    view -> view.mask().mask().area()))
-                            .ifPresent(view -> {
-                                List<View> ofClass =
-                                        best.computeIfAbsent(track.category(), category -> new ArrayList<>());
-                                ofClass.add(view);
-                                ofClass.sort(bestFirst);
-                                ofClass.subList(Math.min(MOST, ofClass.size()), ofClass.size())
-                                        .clear();
-                            }));
+                    track -> views(video, track).max(bySize).ifPresent(view -> {
+                        List<View> ofClass = best.computeIfAbsent(track.category(), category -> new ArrayList<>());
+                        ofClass.add(view);
+                        ofClass.sort(bestFirst);
+                        if (ofClass.size() > MOST) {
+                            ofClass.remove(MOST);
+                        }
+                    }));
         }
         List<View> chosen = best.values().stream().flatMap(List::stream).toList();
         cut(chosen, (view, crop) -> {
@@ -80,11 +79,11 @@ public final class ExampleExport {
             Set<Long> named = dataset.namedByPeople(video);
             if (!named.isEmpty()) {
                 List<View> views = new ArrayList<>();
-                dataset.tracks(
-                        video,
-                        track -> views(video, track)
-                                .filter(view -> named.contains(view.track()))
-                                .forEach(views::add));
+                dataset.tracks(video, track -> {
+                    if (named.contains(track.id())) {
+                        views(video, track).forEach(views::add);
+                    }
+                });
                 cut(views, (view, crop) -> found.accept(name(view), crop));
             }
         }
@@ -110,11 +109,8 @@ public final class ExampleExport {
                 .forEach((video, ofVideo) -> {
                     try (DatasetImages.Frames frames = images.open(video)) {
                         for (View view : ofVideo) {
-                            cropped.accept(
-                                    view,
-                                    ObjectCrop.of(
-                                            rgb(frames.read(view.mask().frame())),
-                                            view.mask().mask()));
+                            TrackMask mask = view.mask();
+                            cropped.accept(view, ObjectCrop.of(rgb(frames.read(mask.frame())), mask.mask()));
                         }
                     }
                 });

@@ -7,7 +7,6 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.nio.file.Files;
@@ -64,12 +63,16 @@ public final class Export {
         return every;
     }
 
-    Images images() {
-        return images;
+    long withImages(ToLongFunction<DatasetImages> reader) {
+        return images.with(reader);
     }
 
     public PolygonLoss loss() {
         return loss;
+    }
+
+    void note(String line) {
+        notes.add(line);
     }
 
     /** What the format could not hold, a line each. */
@@ -101,10 +104,8 @@ public final class Export {
                     .sum();
         }
         if (videos.size() != 1) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
-                    "--out: there are " + videos.size() + " videos; name a folder, which gets a " + ending.substring(1)
-                            + " file for each (flowcut export --help)");
+            throw FlowCutException.config("--out: there are " + videos.size() + " videos; name a folder, which gets a "
+                    + ending.substring(1) + " file for each (flowcut export --help)");
         }
         return toFile((folder, file) -> writer.write(videos.get(0), folder, file));
     }
@@ -114,16 +115,14 @@ public final class Export {
         return images.with(opened -> {
             String[] earlier = out.toFile().list();
             if (earlier != null && earlier.length > 0) {
-                throw new FlowCutException(
-                        ErrorType.CONFIG, "--out: " + target + " holds files already; name another folder");
+                throw FlowCutException.config("--out: " + target + " holds files already; name another folder");
             }
             try {
                 return writer.applyAsLong(opened, OutputFolder.ofExports(out));
             } catch (RuntimeException e) {
                 // The same command would refuse what this one has left, as after a full disk.
                 if (Files.isDirectory(out)) {
-                    DiskFiles files = DiskFiles.FAST;
-                    files.list(Location.of(out), left -> files.deleteAll(left.location()));
+                    DiskFiles.FAST.list(Location.of(out), left -> DiskFiles.FAST.deleteAll(left.location()));
                 }
                 throw e;
             }

@@ -31,7 +31,7 @@ public final class MotExport {
     public static final String NAMES = "classes.names";
 
     private static final String ENDING = ".txt";
-    private static final String TRUTH = "gt.txt";
+    private static final String GROUND_TRUTH = "gt.txt";
 
     // The numbers that MOTS has fixed.
     private static final int CAR = 1;
@@ -56,22 +56,25 @@ public final class MotExport {
     private MotExport(Export export, Rows rows) {
         this.export = export;
         this.rows = rows;
-        names = rows == Rows.MASKS ? motsNames(classNames(export)) : classNames(export);
         dataset = export.dataset();
+        List<String> classes = dataset.categories().stream()
+                .map(VisFile.Category::name)
+                .distinct()
+                .toList();
+        names = rows == Rows.MASKS ? motsNames(classes) : classes;
         categories = dataset.categoryNames();
     }
 
     /** {@code frame,id,left,top,width,height,score,class,-1}; a crowd has the score 0, which marks a row to be ignored. */
     static long writeBoxes(Export export) {
-        if (export.out().endsWith(TRUTH)) {
+        if (export.out().endsWith(GROUND_TRUTH)) {
             return writeGroundTruth(export);
         }
         MotExport mot = new MotExport(export, Rows.TRACKER_BOXES);
         long objects = mot.write();
         if (mot.belowOne) {
-            export.notes()
-                    .add(
-                            "this is a tracker's result: as ground truth, TrackEval ignores rows with a score below 1; --format mot-gt writes ground truth");
+            export.note(
+                    "this is a tracker's result: as ground truth, TrackEval ignores rows with a score below 1; --format mot-gt writes ground truth");
         }
         mot.noteLimitsOfBoxes();
         return objects;
@@ -83,8 +86,7 @@ public final class MotExport {
         long objects = export.out().toString().endsWith(ENDING) ? mot.write() : mot.writeSequences();
         if (mot.dataset.videos().stream()
                 .anyMatch(video -> mot.dataset.coverage(video).frames().count() < video.frames())) {
-            export.notes()
-                    .add("frames that were not labelled have no rows, so a tracker's boxes in them count as false");
+            export.note("frames that were not labelled have no rows, so a tracker's boxes in them count as false");
         }
         mot.noteLimitsOfBoxes();
         return objects;
@@ -92,24 +94,16 @@ public final class MotExport {
 
     private void noteLimitsOfBoxes() {
         if (used.stream().anyMatch(number -> number > 1)) {
-            export.notes()
-                    .add("TrackEval's MOTChallenge reader takes class 1 alone; --no-classes gives it to all tracks");
+            export.note("TrackEval's MOTChallenge reader takes class 1 alone; --no-classes gives it to all tracks");
         }
         if (dataset.videos().stream().anyMatch(video -> dataset.coverage(video).ignored() != null)) {
-            export.notes().add("objects outside the labelled region have no boxes; mots marks those pixels as ignored");
+            export.note("objects outside the labelled region have no boxes; mots marks those pixels as ignored");
         }
     }
 
     /** {@code frame id class height width counts}; crowds and the pixels that were not looked at are the ignore region. */
     static long writeMasks(Export export) {
         return new MotExport(export, Rows.MASKS).write();
-    }
-
-    private static List<String> classNames(Export export) {
-        return export.dataset().categories().stream()
-                .map(VisFile.Category::name)
-                .distinct()
-                .toList();
     }
 
     /** Cars and people get their numbers in MOTS. So does a single other class, since TrackEval scores pedestrians alone. */
@@ -139,7 +133,7 @@ public final class MotExport {
 
     private long write() {
         export.requireOwnNames(ENDING);
-        long objects = export.toFileForEachVideo(ENDING, (video, folder, file) -> write(video, folder, file));
+        long objects = export.toFileForEachVideo(ENDING, this::write);
         writeNames();
         return objects;
     }
@@ -151,7 +145,7 @@ public final class MotExport {
         long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
             String name = video.fileName();
-            objects += write(video, folder, name + "/gt/" + TRUTH);
+            objects += write(video, folder, name + "/gt/" + GROUND_TRUTH);
             folder.write(name + "/gt/labels.txt", lines(names));
             folder.write(
                     name + "/seqinfo.ini",
@@ -200,10 +194,9 @@ public final class MotExport {
         } else if (folder) {
             OutputFolder.ofExports(export.out()).write(NAMES, lines(names));
         } else if (!used.isEmpty()) {
-            export.notes()
-                    .add(used.stream()
-                            .map(number -> number + " is " + names.get(number - 1))
-                            .collect(Collectors.joining(", ", "class ", "")));
+            export.note(used.stream()
+                    .map(number -> number + " is " + names.get(number - 1))
+                    .collect(Collectors.joining(", ", "class ", "")));
         }
     }
 

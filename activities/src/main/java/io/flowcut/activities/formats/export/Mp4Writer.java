@@ -43,13 +43,13 @@ final class Mp4Writer implements AutoCloseable {
 
     private FlowCutException failed(FrameRecorder.Exception e) {
         checkRoom();
-        return FlowCutException.storage(file.toString(), "the video cannot be written: " + e.getMessage(), e);
+        return FlowCutException.storage(file, "the video cannot be written: " + e.getMessage(), e);
     }
 
     /** The recorder gives a full disk as a number, and does not tell of it at all while it ends the file. */
     private void checkRoom() {
         if (file.toFile().getTotalSpace() > 0 && file.toFile().getUsableSpace() == 0) {
-            throw FlowCutException.storage(file.toString(), "no space left on the disk", null);
+            throw FlowCutException.storage(file, "no space left on the disk", null);
         }
     }
 
@@ -72,7 +72,6 @@ final class Mp4Writer implements AutoCloseable {
         }
     }
 
-    /** Ends the file. */
     @Override
     public void close() {
         try {

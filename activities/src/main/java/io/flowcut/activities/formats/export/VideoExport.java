@@ -17,9 +17,8 @@ final class VideoExport {
     private VideoExport() {}
 
     static long write(Export export) {
-        return export.images()
-                .with(images -> export.toFileForEachVideo(
-                        ".mp4", (video, folder, file) -> write(export.dataset(), images, video, folder, file)));
+        return export.withImages(images -> export.toFileForEachVideo(
+                ".mp4", (video, folder, file) -> write(export.dataset(), images, video, folder, file)));
     }
 
     private static long write(

@@ -29,20 +29,8 @@ import java.util.stream.Collectors;
  * object in {@code labels/train/VIDEO_FRAME.txt}: its class and a polygon or a box, in parts of width and height. All frames of a video are on
  * one side of the split, and so are all copies of it; a single video is on both.
  */
-final class YoloExport {
+record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, DatasetImages images, OutputFolder output) {
     private static final double VAL_SHARE = 0.2;
-
-    private final LabelledDataset dataset;
-    private final Function<Rle, double[]> shape;
-    private final DatasetImages images;
-    private final OutputFolder output;
-
-    private YoloExport(Export export, Function<Rle, double[]> shape, DatasetImages images, OutputFolder output) {
-        dataset = export.dataset();
-        this.shape = shape;
-        this.images = images;
-        this.output = output;
-    }
 
     static long write(Export export) {
         return write(export, export.loss()::polygon);
@@ -50,7 +38,8 @@ final class YoloExport {
 
     /** @param shape gives the numbers of a mask in pixels, x and y in turn */
     private static long write(Export export, Function<Rle, double[]> shape) {
-        return export.toImageFolder((images, folder) -> new YoloExport(export, shape, images, folder).writeAll());
+        return export.toImageFolder(
+                (images, folder) -> new YoloExport(export.dataset(), shape, images, folder).writeAll());
     }
 
     static long writeBoxes(Export export) {
@@ -76,11 +65,7 @@ final class YoloExport {
         StringBuilder yaml = new StringBuilder("train: images/train\nval: images/" + val + "\nnames:\n");
         for (int i = 0; i < classes.size(); i++) {
             String name = dataset.categories().get(i).name();
-            yaml.append("  ")
-                    .append(i)
-                    .append(": '")
-                    .append(name.replace("'", "''"))
-                    .append("'\n");
+            yaml.append("  " + i + ": '" + name.replace("'", "''") + "'\n");
         }
         output.write("data.yaml", yaml.toString().getBytes(StandardCharsets.UTF_8));
         return objects;

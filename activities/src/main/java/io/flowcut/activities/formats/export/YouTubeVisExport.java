@@ -24,10 +24,8 @@ final class YouTubeVisExport extends JsonExport {
                 writer.video(video.width(), video.height(), dataset.frameNames(video), dataset.coverage(video));
             }
             for (LabelledVideo video : dataset.videos()) {
-                tracks(
-                        video,
-                        track -> writer.annotation(
-                                video.index() + 1L, video.frames(), video.width(), video.height(), track));
+                long id = video.index() + 1L;
+                tracks(video, track -> writer.annotation(id, video.frames(), video.width(), video.height(), track));
             }
         }
     }

@@ -71,8 +71,6 @@ public final class JsonFile {
     @FunctionalInterface
     public interface ElementVisitor {
         /**
-         * An element.
-         *
          * @param section name of the list; {@link #WHOLE} where the file is one
          * @param offset bytes of the file before the element
          */
@@ -91,7 +89,7 @@ public final class JsonFile {
                 JsonParser parser = JSON.createParser(stream)) {
             JsonToken top = parser.nextToken();
             if (top == null) {
-                throw badInput(file.toString(), "the file is empty");
+                throw badInput(file, "the file is empty");
             }
             if (top == JsonToken.START_ARRAY) {
                 section(parser, WHOLE, visitor, place);
@@ -108,10 +106,10 @@ public final class JsonFile {
                     }
                 }
             } else {
-                throw badInput(file.toString(), "an object was expected");
+                throw badInput(file, "an object was expected");
             }
             if (parser.nextToken() != null) {
-                throw badInput(file.toString(), "something follows after the end of the JSON");
+                throw badInput(file, "something follows after the end of the JSON");
             }
             return top == JsonToken.START_ARRAY;
         } catch (IOException e) {
@@ -123,7 +121,7 @@ public final class JsonFile {
         for (int index = 0; parser.nextToken() != JsonToken.END_ARRAY; index++) {
             long offset = parser.currentTokenLocation().getByteOffset();
             if (offset < 0) {
-                throw badInput(file.toString(), "must be in UTF-8");
+                throw badInput(file, "must be in UTF-8");
             }
             place[0] = name + "[" + index + "]";
             visitor.visit(new JsonPlace(file.toString(), place[0], element(parser, 0)), name, index, offset);
@@ -141,7 +139,7 @@ public final class JsonFile {
         try (InputStream stream = from(offset);
                 JsonParser parser = JSON.createParser(stream)) {
             if (parser.nextToken() == null) {
-                throw badInput(file.toString(), path + ": the file has become shorter");
+                throw badInput(file, path + ": the file has become shorter");
             }
             return new JsonPlace(file.toString(), path, element(parser, offset));
         } catch (IOException e) {
@@ -207,7 +205,7 @@ public final class JsonFile {
                 page = index / PAGE;
             }
             if (index % PAGE >= values.size()) {
-                throw badInput(file.toString(), "the file changed while it was read");
+                throw badInput(file, "the file changed while it was read");
             }
             return values.get(index % PAGE);
         }
@@ -236,10 +234,9 @@ public final class JsonFile {
             cause = "not JSON: "
                     + malformed.getOriginalMessage().lines().findFirst().orElse("");
         }
-        return badInput(file.toString(), path.isEmpty() ? cause : path + ": " + cause);
+        return badInput(file, path.isEmpty() ? cause : path + ": " + cause);
     }
 
-    /** The file's name. */
     @Override
     public String toString() {
         return file.toString();

@@ -3,7 +3,6 @@ package io.flowcut.activities.formats.json;
 import io.flowcut.activities.objects.Polygons;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.FlowCutException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,8 +21,8 @@ public final class Segmentations {
             return Optional.empty();
         }
         if (mask.value().isArray()) {
-            List<double[]> polygons = new ArrayList<>();
-            mask.elements().forEach(polygon -> polygons.add(corners(polygon)));
+            List<double[]> polygons =
+                    mask.elements().stream().map(Segmentations::corners).toList();
             return polygons.isEmpty() ? Optional.empty() : Optional.of(Polygons.rasterize(polygons, width, height));
         }
         JsonPlace size = mask.get("size");

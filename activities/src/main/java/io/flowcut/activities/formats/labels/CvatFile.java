@@ -34,11 +34,7 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
     private static final Set<String> UPLOADED = Set.of("auto", "file");
     private static final String EXPORT = "export the task from CVAT as \"CVAT for video 1.1\"";
 
-    /**
-     * Reads a file.
-     *
-     * @throws FlowCutException of type BadInput that names the place when it is no such file
-     */
+    /** @throws FlowCutException of type BadInput that names the place when it is no such file */
     public static CvatFile read(Path file) {
         return new Parser(file).parse();
     }
@@ -75,9 +71,9 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
             }
         } catch (XMLStreamException e) {
             String cause = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
-            throw badInput(file.toString(), "not XML that CVAT writes: " + cause);
+            throw badInput(file, "not XML that CVAT writes: " + cause);
         } catch (IOException e) {
-            throw badInput(file.toString(), "cannot be read: " + e.getMessage());
+            throw badInput(file, "cannot be read: " + e.getMessage());
         }
     }
 
@@ -94,7 +90,7 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
                 return zip;
             }
         }
-        throw badInput(file.toString(), "holds no XML file; " + EXPORT);
+        throw badInput(file, "holds no XML file; " + EXPORT);
     }
 
     private static final class Parser {
@@ -113,7 +109,7 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
             walk(file, meta, this::begin);
             List<CvatTask> tasks = meta.tasks();
             if (tasks.isEmpty()) {
-                throw badInput(file.toString(), "no tracks; " + EXPORT);
+                throw badInput(file, "no tracks; " + EXPORT);
             }
             return new CvatFile(tasks, meta.labels(), unread);
         }

@@ -20,6 +20,9 @@ final class CvatLabels implements LabelReader {
     private int groups;
     private boolean hasTracks;
 
+    /** Of the track or the image that is being read. */
+    private Shapes shapes = element -> {};
+
     CvatLabels(LabelFile file) {
         this.file = file;
         List<CvatTask.CvatTrack> last = new ArrayList<>();
@@ -68,22 +71,20 @@ final class CvatLabels implements LabelReader {
 
     @Override
     public void read(LabelSink sink) {
-        List<Shapes> shapes = new ArrayList<>(List.of(element -> {}));
+        shapes = element -> {};
         CvatFile.walk(file.path(), new CvatMeta(), (open, element) -> {
             if (open.size() == 2) {
-                shapes.get(0).end();
-                shapes.set(
-                        0,
-                        switch (element.name()) {
-                            case "track" -> new TrackShapes(element, sink);
-                            case "image" -> new ImageShapes(element, sink);
-                            default -> other -> {};
-                        });
+                shapes.end();
+                shapes = switch (element.name()) {
+                    case "track" -> new TrackShapes(element, sink);
+                    case "image" -> new ImageShapes(element, sink);
+                    default -> other -> {};
+                };
             } else if (open.size() == 3) {
-                shapes.get(0).accept(element);
+                shapes.accept(element);
             }
         });
-        shapes.get(0).end();
+        shapes.end();
     }
 
     /** Takes the shapes of one track or one image. */
@@ -167,13 +168,7 @@ final class CvatLabels implements LabelReader {
         }
 
         private void give(int frame, Shape shape) {
-            sink.accept(
-                    file,
-                    new Label(
-                            new Label.Image(video.name(), Math.max(0, frame), video.width(), video.height()),
-                            identity,
-                            category,
-                            shape));
+            sink.accept(file, new Label(video.at(Math.max(0, frame)), identity, category, shape));
         }
     }
 

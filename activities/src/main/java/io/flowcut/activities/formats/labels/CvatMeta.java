@@ -116,7 +116,6 @@ final class CvatMeta {
         return labels.stream().distinct().toList();
     }
 
-    /** Takes a track. */
     void add(CvatTrack track, CvatElement element) {
         of(element).tracks.add(track);
     }

@@ -26,8 +26,6 @@ public record CvatTask(
         List<CvatTrack> tracks) {
 
     /**
-     * A track.
-     *
      * @param group the number that FlowCut gave it, or that of parts that a person grouped; 0 for none
      * @param uploaded whether it is as it was uploaded; CVAT gives a track another source when a person edits it
      * @param shapes by frame; empty where the track is of a kind that cannot be read

@@ -35,6 +35,11 @@ public record Label(
             return new Image(name.replace('\\', '/'), -1, width, height);
         }
 
+        /** Another frame of the same video. */
+        Image at(int other) {
+            return new Image(name, other, width, height);
+        }
+
         public boolean normalised() {
             return width == 1 && height == 1;
         }

@@ -47,7 +47,7 @@ public interface LabelFile {
     }
 
     default FlowCutException broken(String cause) {
-        return FlowCutException.badInput(toString(), cause);
+        return FlowCutException.badInput(this, cause);
     }
 
     default FlowCutException unreadable(IOException cause) {

@@ -65,7 +65,7 @@ public final class LabelFolder implements AutoCloseable {
         remote = new RemoteFiles(storage, copies, progress);
         FileSystem.Entry named = storage.files()
                 .stat(labels)
-                .orElseThrow(() -> FlowCutException.badInput(labels.toString(), "no such file or folder"));
+                .orElseThrow(() -> FlowCutException.badInput(labels, "no such file or folder"));
         boolean yaml = !named.folder() && labels.name().matches("(?is).*\\.ya?ml");
         root = yaml ? labels.parent() : labels;
         // An output of FlowCut's has the same labels in several formats.

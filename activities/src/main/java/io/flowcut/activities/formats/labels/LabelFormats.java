@@ -89,7 +89,7 @@ final class LabelFormats {
         } else {
             cause = "no labels; expected " + LabelFormat.ALL;
         }
-        throw FlowCutException.badInput(folder.root().toString(), cause);
+        throw FlowCutException.badInput(folder.root(), cause);
     }
 
     private void recognise() {
@@ -220,6 +220,7 @@ final class LabelFormats {
                 .collect(Collectors.groupingBy(
                         file -> file.location().parent(), LinkedHashMap::new, Collectors.toList()));
         boolean alone = found.keySet().stream().noneMatch(options::allows);
+        boolean told = options.formats().equals(Set.of(LabelFormat.PNG)) && byFolder.size() == 1;
         List<LabelFile> masks = new ArrayList<>();
         byFolder.forEach((place, some) -> {
             progress.finished(0);
@@ -233,11 +234,7 @@ final class LabelFormats {
                 case GREY -> masks.addAll(alone ? some : List.of());
                 case DEEP -> foreign.add("label images of 16 bits, as MOTS has them");
                 case COLOURS -> foreign.add("masks in RGB colours, without a palette");
-                case FRAME ->
-                    masks.addAll(
-                            options.formats().equals(Set.of(LabelFormat.PNG)) && byFolder.size() == 1
-                                    ? some
-                                    : List.of());
+                case FRAME -> masks.addAll(told ? some : List.of());
             }
         });
         preferring(preferring(masks, "/Annotations/"), "/480p/").forEach(file -> add(LabelFormat.PNG, file));

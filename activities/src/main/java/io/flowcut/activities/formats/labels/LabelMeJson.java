@@ -32,13 +32,11 @@ final class LabelMeJson {
             JsonPlace group = shape.get("group_id");
             Long number = group.isMissing() || group.isNull() ? null : Long.valueOf(group.whole(0, Long.MAX_VALUE));
             String label = shape.get("label").text().strip();
+            boolean known = kind(shape).matches("polygon|line|linestrip");
             shape(shape, width, height)
                     .ifPresentOrElse(
                             read -> parts.add(new LabelMeLabels.Part(label, number, read)),
-                            () -> unread.add(
-                                    kind(shape).matches("polygon|line|linestrip")
-                                            ? Shape.NO_AREA
-                                            : "shapes of an unknown type"));
+                            () -> unread.add(known ? Shape.NO_AREA : "shapes of an unknown type"));
         }
         return new LabelMeLabels.Page(root.value().path("imagePath").asText(""), width, height, parts, unread);
     }

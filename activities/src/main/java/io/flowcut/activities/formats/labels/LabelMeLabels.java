@@ -121,11 +121,8 @@ final class LabelMeLabels implements LabelReader {
                     sink.accept(file, new Label(image, identities ? part.group() : null, part.label(), part.shape()));
                 } else {
                     sink.leaveOut("shapes labelled " + part.label());
-                    sink.accept(
-                            file,
-                            part.label().equals(IGNORE)
-                                    ? new Label(image, null, null, part.shape().ignored())
-                                    : Label.of(image));
+                    Label ignored = new Label(image, null, null, part.shape().ignored());
+                    sink.accept(file, part.label().equals(IGNORE) ? ignored : Label.of(image));
                 }
             }
         }

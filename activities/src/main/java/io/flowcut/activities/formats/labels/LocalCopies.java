@@ -47,7 +47,7 @@ final class LocalCopies implements AutoCloseable {
         } catch (ZipException | EOFException e) {
             throw file.unreadable(e);
         } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be copied to " + copy + ": " + e.getMessage(), e);
+            throw FlowCutException.storage(file, "cannot be copied to " + copy + ": " + e.getMessage(), e);
         }
         copies.put(file, copy);
         return copy;

@@ -142,16 +142,12 @@ public final class MotLabels implements LabelReader {
         if (row.number(4) < 0 || row.number(5) < 0) {
             throw row.broken("the width or the height of the box is negative");
         }
+        Shape.Kind kind = layout.isIgnored(row) ? Shape.Kind.IGNORED : Shape.Kind.BOX;
         return new Label(
-                new Label.Image(video.name(), row.whole(0), video.width(), video.height()),
+                video.at(row.whole(0)),
                 row.whole(1) < 0 ? null : Long.valueOf(row.whole(1)),
                 classes.name(layout.classOf(row)),
-                Shape.of(
-                        layout.isIgnored(row) ? Shape.Kind.IGNORED : Shape.Kind.BOX,
-                        left,
-                        top,
-                        left + row.number(4),
-                        top + row.number(5)));
+                Shape.of(kind, left, top, left + row.number(4), top + row.number(5)));
     }
 
     private Label mask(String name, NumberRow row) {

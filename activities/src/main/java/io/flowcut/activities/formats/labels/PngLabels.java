@@ -83,7 +83,7 @@ final class PngLabels implements LabelReader {
         return flat >= FLAT * (samples.length - row);
     }
 
-    private static RgbImage decode(String source, byte[] png) {
+    static RgbImage decode(String source, byte[] png) {
         return new ImageDecoder().decode(source, png, ImageReading.AS_STORED, Integer.MAX_VALUE);
     }
 
@@ -121,16 +121,11 @@ final class PngLabels implements LabelReader {
             JsonNode objects =
                     meta.path("videos").path(file.location().parent().name()).path("objects");
             sink.accept(file, Label.of(image));
-            map.objects()
-                    .forEach((index, mask) -> sink.accept(
-                            file,
-                            new Label(
-                                    image,
-                                    (long) index,
-                                    objects.path(index.toString())
-                                            .path("category")
-                                            .textValue(),
-                                    Shape.of(mask))));
+            map.objects().forEach((index, mask) -> {
+                String category =
+                        objects.path(index.toString()).path("category").textValue();
+                sink.accept(file, new Label(image, (long) index, category, Shape.of(mask)));
+            });
         }
     }
 }

@@ -79,7 +79,7 @@ final class RemoteFiles implements AutoCloseable {
     }
 
     private static FlowCutException gone(Location file) {
-        return FlowCutException.storage(file.toString(), "was removed while the labels were read", null);
+        return FlowCutException.storage(file, "was removed while the labels were read", null);
     }
 
     @Override

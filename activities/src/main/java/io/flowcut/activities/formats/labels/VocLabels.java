@@ -116,13 +116,9 @@ final class VocLabels implements LabelReader {
                     .max(Comparator.comparingDouble(fit))
                     .filter(object -> fit.applyAsDouble(object) >= SAME_OBJECT);
             same.ifPresent(objects::remove);
-            sink.accept(
-                    file,
-                    new Label(
-                            image,
-                            same.map(Label::identity).orElse(null),
-                            same.map(Label::category).orElse(instance.category()),
-                            Shape.of(instance.mask())));
+            Long identity = same.map(Label::identity).orElse(null);
+            String category = same.map(Label::category).orElse(instance.category());
+            sink.accept(file, new Label(image, identity, category, Shape.of(instance.mask())));
         }
         objects.forEach(object -> sink.accept(file, object));
     }

@@ -1,8 +1,6 @@
 package io.flowcut.activities.formats.labels;
 
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.image.ImageDecoder;
-import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.Rle;
@@ -85,7 +83,7 @@ final class VocMasks {
     }
 
     private static RgbImage decode(LabelFile file) {
-        return new ImageDecoder().decode(file.toString(), file.bytes(), ImageReading.AS_STORED, Integer.MAX_VALUE);
+        return PngLabels.decode(file.toString(), file.bytes());
     }
 
     private static int colour(byte[] rgb, int index) {

@@ -42,12 +42,8 @@ record XmlNode(LabelFile file, int line, String name, StringBuilder content, Lis
             while (xml.hasNext() && open.size() < DEEPEST) {
                 int event = xml.next();
                 if (event == XMLStreamConstants.START_ELEMENT) {
-                    open.push(new XmlNode(
-                            file,
-                            xml.getLocation().getLineNumber(),
-                            xml.getLocalName(),
-                            new StringBuilder(),
-                            new ArrayList<>()));
+                    int line = xml.getLocation().getLineNumber();
+                    open.push(new XmlNode(file, line, xml.getLocalName(), new StringBuilder(), new ArrayList<>()));
                 } else if (event == XMLStreamConstants.CHARACTERS && !open.isEmpty()) {
                     open.element().content.append(xml.getText());
                 }

@@ -88,13 +88,10 @@ final class YoloLabels implements LabelReader {
                 image,
                 layout.hasIdentity(row) ? Long.valueOf(row.whole(row.size() - 1)) : null,
                 names.getOrDefault(category, "class-" + category),
-                at.length == 4
-                        ? Shape.of(
-                                Shape.Kind.BOX,
-                                at[0] - at[2] / 2,
-                                at[1] - at[3] / 2,
-                                at[0] + at[2] / 2,
-                                at[1] + at[3] / 2)
-                        : Shape.ofPolygons(List.of(at)));
+                at.length == 4 ? box(at[0], at[1], at[2], at[3]) : Shape.ofPolygons(List.of(at)));
+    }
+
+    private static Shape box(double x, double y, double width, double height) {
+        return Shape.of(Shape.Kind.BOX, x - width / 2, y - height / 2, x + width / 2, y + height / 2);
     }
 }

@@ -115,13 +115,13 @@ public final class VisFile {
     public static VisFile open(Path path) {
         VisFile opened = new VisFile(path, /* results= */ false);
         if (opened.scan()) {
-            throw badInput(path.toString(), "one list, where an object with videos and annotations was expected");
+            throw badInput(path, "one list, where an object with videos and annotations was expected");
         }
         if (opened.videos.isEmpty()) {
-            throw badInput(path.toString(), "has no videos");
+            throw badInput(path, "has no videos");
         }
         if (!opened.annotations.isEmpty() && opened.categories.isEmpty()) {
-            throw badInput(path.toString(), "has no categories");
+            throw badInput(path, "has no categories");
         }
         opened.requireKnown(opened, ANNOTATIONS);
         return opened;
@@ -176,12 +176,12 @@ public final class VisFile {
             String place = ANNOTATIONS + "[" + entry.index() + "].video_id: ";
             Video video = videos.get(entry.videoId());
             if (video == null) {
-                throw badInput(file.toString(), place + "no video has the id " + entry.videoId());
+                throw badInput(file, place + "no video has the id " + entry.videoId());
             }
             List<Video> named = byName.getOrDefault(video.name(), List.of());
             if (named.size() != 1) {
                 throw badInput(
-                        file.toString(),
+                        file,
                         place + "the ground truth has " + (named.isEmpty() ? "no video " : "several videos ")
                                 + video.name());
             }
@@ -222,10 +222,8 @@ public final class VisFile {
                     if (!ids.add(entry.id())) {
                         throw element.get("id").problem("another annotation has this id");
                     }
-                    checked.set(
-                            index,
-                            element.value().path("checked").asBoolean()
-                                    && element.get("class_score").isMissing());
+                    boolean byPerson = element.value().path("checked").asBoolean();
+                    checked.set(index, byPerson && element.get("class_score").isMissing());
                     annotations.add(entry);
                 }
                 case JsonFile.INFO ->
@@ -300,11 +298,11 @@ public final class VisFile {
         for (Entry entry : annotations) {
             String path = section + "[" + entry.index() + "]";
             if (!truth.videos.containsKey(entry.videoId())) {
-                throw badInput(file.toString(), path + ".video_id: no video has the id " + entry.videoId());
+                throw badInput(file, path + ".video_id: no video has the id " + entry.videoId());
             }
             if (!truth.categories.containsKey(entry.categoryId())
                     && !(results && namedBy.isPresent() && entry.categoryId() == OTHER_CLASS)) {
-                throw badInput(file.toString(), path + ".category_id: no category has the id " + entry.categoryId());
+                throw badInput(file, path + ".category_id: no category has the id " + entry.categoryId());
             }
         }
     }
@@ -336,11 +334,8 @@ public final class VisFile {
 
     /** Annotations or results by video, in the order of the file. */
     public Map<Long, List<Entry>> byVideo() {
-        Map<Long, List<Entry>> byVideo = new LinkedHashMap<>();
-        for (Entry entry : annotations) {
-            byVideo.computeIfAbsent(entry.videoId(), id -> new ArrayList<>()).add(entry);
-        }
-        return byVideo;
+        return annotations.stream()
+                .collect(Collectors.groupingBy(Entry::videoId, LinkedHashMap::new, Collectors.toList()));
     }
 
     /**
@@ -395,7 +390,6 @@ public final class VisFile {
         return Optional.of(new Origin(source.text(), indices));
     }
 
-    /** The file's name. */
     @Override
     public String toString() {
         return file.toString();

@@ -11,6 +11,7 @@ import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.segment.sam.PromptFollower;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
@@ -49,7 +50,7 @@ final class FollowedMasks {
 
     private final ViewPrompts prompts;
     private final Schedule schedule;
-    private final PromptStep.Tools tools;
+    private final PromptStep step;
     private final VideoInfo worked;
     private final StepKey key;
     private final int width;
@@ -66,10 +67,10 @@ final class FollowedMasks {
     private final Map<Integer, List<FrameObject>> loaded = new HashMap<>();
 
     /** @param key covers the prompts, the video, its shots and SAM */
-    FollowedMasks(ViewPrompts prompts, Schedule schedule, PromptStep.Tools tools, VideoInfo worked, StepKey key) {
+    FollowedMasks(ViewPrompts prompts, Schedule schedule, PromptStep step, VideoInfo worked, StepKey key) {
         this.prompts = prompts;
         this.schedule = schedule;
-        this.tools = tools;
+        this.step = step;
         this.worked = worked;
         this.key = key;
         FrameSize size = new FrameSize(worked.width(), worked.height()).withinPixels(MOST_PIXELS);
@@ -97,13 +98,14 @@ final class FollowedMasks {
                         .toList();
                 if (!legs.isEmpty()) {
                     StepKey own = key.input(forward ? "forward" : "backward").frames(part);
-                    seconds += tools.runner()
+                    Host host = step.host();
+                    seconds += host.runner()
                             .runWhole(
                                     own,
                                     part,
                                     BYTES,
                                     alive -> follow(part, legs, forward, () -> alive.accept(0)),
-                                    tools.store(),
+                                    host.store(),
                                     progress)
                             .seconds();
                     stored.computeIfAbsent(part.first(), none -> new ArrayList<>())
@@ -147,7 +149,7 @@ final class FollowedMasks {
     }
 
     private void read(StepKey own, FrameRange part, BiConsumer<Integer, FrameObject> consumer) {
-        try (Records records = Records.open(tools.store(), own)) {
+        try (Records records = Records.open(step.host().store(), own)) {
             for (int frame = 0; frame < part.size(); frame++) {
                 CODEC.decode(records.next())
                         .ifPresent(found -> found.objects().forEach(object -> consumer.accept(found.frame(), object)));
@@ -162,20 +164,20 @@ final class FollowedMasks {
                 .sorted(forward ? Comparator.naturalOrder() : Comparator.reverseOrder())
                 .toList();
         Map<Integer, Map<Integer, FrameObject>> found = new HashMap<>();
-        try (FrameSource source = tools.frames().get()) {
+        try (FrameSource source = step.host().videos().apply(step.keys().video())) {
             // A decoder is fast only forward. Images of earlier prompts are read when they are needed.
             Map<Integer, RgbImage> images = new HashMap<>();
             IntStream.range(1, keys.size())
                     .flatMap(i -> IntStream.rangeClosed(0, PromptFollower.STEPS)
-                            .map(step -> PromptFollower.between(keys.get(i - 1), keys.get(i), step)))
+                            .map(steps -> PromptFollower.between(keys.get(i - 1), keys.get(i), steps)))
                     .filter(frame -> legs.stream().anyMatch(i -> leg(i).first() <= frame && frame < leg(i).end()))
                     .sorted()
                     .distinct()
                     .forEachOrdered(frame -> images.put(frame, image(source, frame, alive)));
             IntFunction<RgbImage> all =
                     frame -> Objects.requireNonNullElseGet(images.get(frame), () -> image(source, frame, alive));
-            try (PromptFollower follower =
-                    new PromptFollower(tools.runtime(), tools.sam(), all, width, height, alive)) {
+            String sam = step.segmenter().sam().orElseThrow();
+            try (PromptFollower follower = new PromptFollower(step.runtime(), sam, all, width, height, alive)) {
                 for (int i = 0; i < keys.size(); i++) {
                     int frame = keys.get(i);
                     if (i > 0) {
@@ -222,13 +224,10 @@ final class FollowedMasks {
 
     /** Each object has the number of its leg as its identity. */
     private FrameObjects numbered(int frame, Map<Integer, FrameObject> objects) {
-        return new FrameObjects(
-                frame,
-                width,
-                height,
-                objects.entrySet().stream()
-                        .map(one -> one.getValue().with(new Identity(0, one.getKey(), /* whole= */ true), null, null))
-                        .toList());
+        List<FrameObject> numbered = objects.entrySet().stream()
+                .map(one -> one.getValue().with(new Identity(0, one.getKey(), /* whole= */ true), null, null))
+                .toList();
+        return new FrameObjects(frame, width, height, numbered);
     }
 
     private ViewPrompts.Prompt prompt(int number) {

@@ -21,7 +21,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,14 +77,21 @@ final class FrameSteps {
                 .forEach((number, one) ->
                         labels.image(one.file(), one.image()).ifPresent(file -> images.put(number, file)));
         Optional<SampledFrames.Sampling> found;
+        boolean unknownStep;
         try {
             found = images.isEmpty() ? Optional.empty() : find(video, images);
-            if (found.isEmpty() && sampled && !folder && given.images().lastKey() > 0 && !coversVideo(video, given)) {
-                throw refusal(video, images.isEmpty());
+            unknownStep =
+                    found.isEmpty() && sampled && !folder && given.images().lastKey() > 0 && !coversVideo(video, given);
+        } catch (FlowCutException e) {
+            if (e.type() != ErrorType.BAD_INPUT) {
+                throw e;
             }
-        } catch (Unreadable e) {
+            // A video or an image is damaged. The job skips such a video, and says why.
             LOG.info("the labelled images of {} are not compared with its frames", video.videoId(), e);
             return Optional.empty();
+        }
+        if (unknownStep) {
+            throw refusal(video, images.isEmpty());
         }
         if (found.isEmpty() && !images.isEmpty()) {
             decisions.add("the images were not found in the video, so their numbers are taken for frames; " + OPTION
@@ -126,44 +132,22 @@ final class FrameSteps {
         return names.contains(LabelNames.plain(image.name()));
     }
 
-    /** A video or an image is damaged. The job skips such a video, and says why. */
-    private static final class Unreadable extends Exception {
-        Unreadable(FlowCutException cause) {
-            super(cause);
+    private Optional<SampledFrames.Sampling> find(VideoSource video, NavigableMap<Integer, LabelFile> images) {
+        try (SampledFrames frames = new SampledFrames(storage, video, images, progress)) {
+            return frames.find();
         }
-    }
-
-    private <T> T reading(Supplier<T> work) throws Unreadable {
-        try {
-            return work.get();
-        } catch (FlowCutException e) {
-            if (e.type() != ErrorType.BAD_INPUT) {
-                throw e;
-            }
-            throw new Unreadable(e);
-        }
-    }
-
-    private Optional<SampledFrames.Sampling> find(VideoSource video, NavigableMap<Integer, LabelFile> images)
-            throws Unreadable {
-        return reading(() -> {
-            try (SampledFrames frames = new SampledFrames(storage, video, images, progress)) {
-                return frames.find();
-            }
-        });
     }
 
     /** Samples of every frame leave no room for a step. */
-    private boolean coversVideo(VideoSource video, VideoLabels given) throws Unreadable {
+    private boolean coversVideo(VideoSource video, VideoLabels given) {
         VideoSource whole = new VideoSource(video.videoId(), video.uri(), video.frameList());
         return given.images().lastKey() + 2
-                >= reading(
-                        () -> new VideoProber(storage).length(whole).labelled().end());
+                >= new VideoProber(storage).length(whole).labelled().end();
     }
 
     private FlowCutException refusal(VideoSource video, boolean missing) {
         return FlowCutException.badInput(
-                labels.folder().root().toString(),
+                labels.folder().root(),
                 "Roboflow numbers the samples that it takes of a video, and their images "
                         + (missing ? "are missing" : "were not found in " + video.videoId())
                         + "; give the frames from one sample to the next with " + OPTION

@@ -67,10 +67,8 @@ public final class GivenMasks {
                 int id = given.id() > 0
                         ? given.id()
                         : own.map(seen -> seen.track().id()).orElseGet(() -> ++lastId);
-                sheet.add(
-                        id,
-                        given.category() == null ? null : new TrackClass(given.category(), null),
-                        new TrackMask(frame, mask, 1));
+                TrackClass named = given.category() == null ? null : new TrackClass(given.category(), null);
+                sheet.add(id, named, new TrackMask(frame, mask, 1));
                 checked.add(id);
                 exact.add(mask);
             }

@@ -61,17 +61,14 @@ final class LabelNames {
     }
 
     private void put(Map<String, List<Integer>> index, String key, int video) {
-        index.merge(
-                key,
-                List.of(video),
-                (before, added) -> !before.isEmpty()
-                                && videos.get(before.get(0))
-                                        .uri()
-                                        .equals(videos.get(video).uri())
-                        ? Stream.concat(before.stream(), added.stream())
-                                .distinct()
-                                .toList()
-                        : SEVERAL);
+        String uri = videos.get(video).uri();
+        index.merge(key, List.of(video), (before, added) -> {
+            boolean sameFile =
+                    !before.isEmpty() && videos.get(before.get(0)).uri().equals(uri);
+            return sameFile
+                    ? Stream.concat(before.stream(), added.stream()).distinct().toList()
+                    : SEVERAL;
+        });
     }
 
     /** A file name without what tools append to it. */

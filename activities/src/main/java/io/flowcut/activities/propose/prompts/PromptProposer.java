@@ -10,10 +10,8 @@ import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
-import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
-import io.flowcut.activities.track.VideoMotion;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
@@ -53,7 +51,7 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        return PromptStep.key(PromptStep.key(keys.video(), segmenter.identity()), keys.shots(), chunk);
+        return PromptStep.key(keys, segmenter.identity(), chunk);
     }
 
     @Override
@@ -82,21 +80,6 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
     }
 
     private StepStats follow(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
-        PromptStep.Tools tools = new PromptStep.Tools(
-                host.store(),
-                host.runner(),
-                () -> host.videos().apply(keys.video()),
-                runtime,
-                segmenter.sam().orElseThrow());
-        try (VideoMotion motions = new VideoMotion(keys.records(host.store(), 0, keys::coarseFlow))) {
-            return new PromptStep(keys.video(), tools)
-                    .process(
-                            PromptStep.key(keys.video(), segmenter.identity()),
-                            chunk -> key(keys, chunk),
-                            keys.chunks(),
-                            new Shots(host.store(), keys).starts(),
-                            motions,
-                            progress);
-        }
+        return new PromptStep(keys, host, runtime, segmenter).process(progress);
     }
 }

@@ -18,7 +18,6 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.PromptsConfig;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
@@ -33,6 +32,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -84,13 +84,8 @@ public final class PromptReader {
         byPath.forEach((path, some) -> {
             try (LabelSpill spill = new LabelSpill(storage.artifacts())) {
                 Location place = Location.of(path);
-                LabelSet.with(
-                                storage,
-                                place,
-                                options,
-                                folder -> places.contains(folder.names()),
-                                progress,
-                                labels -> read(place, labels, some, spill))
+                Predicate<Location> isVideo = folder -> places.contains(folder.names());
+                LabelSet.with(storage, place, options, isVideo, progress, labels -> read(place, labels, some, spill))
                         .forEach(video -> prompted.put(video.videoId(), video));
             }
         });
@@ -172,7 +167,7 @@ public final class PromptReader {
                 + (others.size() > LISTED ? " and " + (others.size() - LISTED) + " more" : "");
         if (fitting.isEmpty()) {
             throw FlowCutException.badInput(
-                    place.toString(),
+                    place,
                     others.isEmpty()
                             ? "no object is labelled there; left out: "
                                     + labels.summary(List.of()).leftOutInWords()
@@ -204,7 +199,7 @@ public final class PromptReader {
         }
         if (!config.prompts().addMissing() && !config.detector().named()) {
             DetectorClasses.unknown(wanted, known, place.toString()).ifPresent(cause -> {
-                throw new FlowCutException(ErrorType.CONFIG, "classes.names: " + cause);
+                throw FlowCutException.config("classes.names: " + cause);
             });
         }
         return DetectorClasses.match(wanted, known);
@@ -220,7 +215,7 @@ public final class PromptReader {
             OptionalInt usualFirstFrame) {
         given.twice().ifPresent(files -> {
             throw FlowCutException.badInput(
-                    place.toString(),
+                    place,
                     files
                             + " label the same frames of one video; name only one of them, and export without augmentation");
         });
@@ -243,10 +238,9 @@ public final class PromptReader {
                                 label.shape());
                 lines.write(kept);
                 labels.counter().add(kept);
-                labels.counter()
-                        .leaveOut(
-                                "objects of other classes",
-                                unwanted && label.shape().showsObject() ? 1 : 0);
+                if (unwanted && label.shape().showsObject()) {
+                    labels.counter().leaveOut("objects of other classes", 1);
+                }
                 if (kept.shape().showsObject()) {
                     labelled.add(image);
                 }

@@ -76,10 +76,9 @@ public final class PromptSheet {
                 all.stream().filter(object -> object.pixels().area() > 0).toList();
         MaskOverlay masks = new MaskOverlay(image);
         for (int i = 0; i < objects.size(); i++) {
-            if (objects.get(i).isMask()) {
-                masks.add(
-                        objects.get(i).id() > 0 ? objects.get(i).id() : i + 1,
-                        objects.get(i).pixels().resized(width, height));
+            VideoPrompts.Given object = objects.get(i);
+            if (object.isMask()) {
+                masks.add(object.id() > 0 ? object.id() : i + 1, object.pixels().resized(width, height));
             }
         }
         Graphics2D graphics = masks.paint().createGraphics();
@@ -95,17 +94,13 @@ public final class PromptSheet {
             }
             for (double[] points : object.points()) {
                 for (int i = 0; i < points.length; i += 2) {
-                    graphics.fillOval(
-                            (int) (scale * points[i]) - POINT,
-                            (int) (scale * points[i + 1]) - POINT,
-                            2 * POINT,
-                            2 * POINT);
+                    int x = (int) (scale * points[i]);
+                    int y = (int) (scale * points[i + 1]);
+                    graphics.fillOval(x - POINT, y - POINT, 2 * POINT, 2 * POINT);
                 }
             }
-            String name = ((object.id() > 0 ? object.id() + " " : "")
-                            + Objects.requireNonNullElse(object.category(), ""))
-                    .strip();
-            names.put(box, name);
+            String number = object.id() > 0 ? object.id() + " " : "";
+            names.put(box, (number + Objects.requireNonNullElse(object.category(), "")).strip());
         }
         graphics.dispose();
         lettering.labelApart(image, names);

@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.prompts;
 
-import io.flowcut.activities.base.step.FrameRunner;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
@@ -11,8 +10,11 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.activities.segment.KeyFrameSegmenter;
+import io.flowcut.activities.shots.Shots;
+import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.VideoMotion;
-import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.WorkingFrames;
@@ -25,74 +27,51 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The objects of the key frames of a whole video, from its prompts: as they were given, as boxes that were carried there, or as masks that SAM followed. */
-public final class PromptStep {
+record PromptStep(VideoKeys keys, Host host, ModelRuntime runtime, KeyFrameSegmenter segmenter) {
     /** To be raised whenever the same prompts and frames give other objects. */
     private static final int VERSION = 2;
-
-    private final VideoInfo video;
-    private final Tools tools;
-
-    /**
-     * @param frames opens the view
-     * @param sam the name of that model
-     */
-    public record Tools(
-            ArtifactStore store, FrameRunner runner, Supplier<FrameSource> frames, ModelRuntime runtime, String sam) {}
-
-    /** @param video the view of a video with prompts */
-    public PromptStep(VideoInfo video, Tools tools) {
-        this.video = video;
-        this.tools = tools;
-    }
 
     /**
      * What everything of the step depends on.
      *
      * @param sam identity of the network
      */
-    public static StepKey key(VideoInfo video, String sam) {
+    private static StepKey key(VideoInfo video, String sam) {
         return StepKey.of(Plan.Step.PROMPTS.label(), VERSION)
                 .input(video.source().prompts().orElseThrow().stored())
                 .input(video.digest())
                 .input(sam);
     }
 
-    /** @param shots covers the flow as well */
-    public static StepKey key(StepKey base, StepKey shots, FrameRange chunk) {
-        return base.input(shots.hex()).frames(chunk);
+    /** The key of the shots covers the flow as well. */
+    static StepKey key(VideoKeys keys, String sam, FrameRange chunk) {
+        return key(keys.video(), sam).input(keys.shots().hex()).frames(chunk);
     }
 
-    /**
-     * Stores the records of all chunks.
-     *
-     * @param motions of the view from its first frame
-     */
-    public StepStats process(
-            StepKey key,
-            Function<FrameRange, StepKey> keyOfChunk,
-            List<FrameRange> chunks,
-            List<Integer> shots,
-            VideoMotion motions,
-            StepProgress progress) {
-        ArtifactStore store = tools.store();
+    /** Stores the records of all chunks. */
+    StepStats process(StepProgress progress) {
+        ArtifactStore store = host.store();
+        VideoInfo video = keys.video();
+        String sam = segmenter.identity();
+        StepKey key = key(video, sam);
+        List<Integer> shots = new Shots(store, keys).starts();
         VideoInfo worked = WorkingFrames.of(video);
-        try (VideoPrompts given = new VideoPrompts(VideoIndex.whole(video, store), store, progress)) {
+        try (VideoMotion motions = new VideoMotion(keys.records(store, 0, keys::coarseFlow));
+                VideoPrompts given = new VideoPrompts(VideoIndex.whole(video, store), store, progress)) {
             ViewPrompts prompts = new ViewPrompts(given, View.ofView(video, store), worked);
             StepProgress planned = progress.tally("frames with prompts read");
             Schedule schedule = new Schedule(
                     prompts, VideoIndex.seconds(video, store), shots, video.frames(), () -> planned.finished(0));
-            FollowedMasks followed = new FollowedMasks(prompts, schedule, tools, worked, key.input(shots.toString()));
+            FollowedMasks followed = new FollowedMasks(prompts, schedule, this, worked, key.input(shots.toString()));
             double seconds = followed.process(progress);
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 CarriedBoxes carried = new CarriedBoxes(prompts, schedule, motions);
                 KeyFrameCodec codec = new KeyFrameCodec();
                 StepProgress written = progress.counting("frames prompted", video.frames());
-                for (FrameRange chunk : chunks) {
+                for (FrameRange chunk : keys.chunks()) {
                     List<byte[]> records = new ArrayList<>();
                     for (int frame = chunk.first(); frame < chunk.end(); frame++) {
                         List<FrameObject> objects = objects(prompts.at(frame), carried.at(frame), followed.at(frame));
@@ -103,7 +82,7 @@ public final class PromptStep {
                                         : Optional.of(new FrameObjects(
                                                 frame, worked.width(), worked.height(), objects, partial))));
                     }
-                    store.write(keyOfChunk.apply(chunk).hex(), out -> {
+                    store.write(key(keys, sam, chunk).hex(), out -> {
                         for (byte[] record : records) {
                             Records.append(out, record);
                         }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.prompts;
 
 import io.flowcut.activities.objects.Identity;
+import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -76,7 +77,7 @@ final class Schedule {
         this.prompts = prompts;
         this.seconds = seconds;
         for (int i = 0; i < shots.size(); i++) {
-            FrameRange shot = new FrameRange(shots.get(i), i + 1 < shots.size() ? shots.get(i + 1) : frames);
+            FrameRange shot = PartWriter.shot(shots, i, frames);
             connect(shot, alive);
             keyFrames.set(shot.first());
             keyFrames.set(shot.end() - 1);

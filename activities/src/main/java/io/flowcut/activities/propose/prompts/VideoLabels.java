@@ -24,9 +24,7 @@ final class VideoLabels {
     private long objects;
     private int lowestNumber = Integer.MAX_VALUE;
     private boolean unnumbered;
-
-    /** Two files that label one frame; empty while there are none. */
-    private String twice = "";
+    private Optional<String> twice = Optional.empty();
 
     /** An image, and the file that labels it. */
     record Source(LabelFile file, Label.Image image) {}
@@ -42,7 +40,7 @@ final class VideoLabels {
         int number = FrameNumbers.number(stored);
         String other = names.putIfAbsent(name, image.name());
         if (other != null && !other.equals(image.name())) {
-            twice = other + " and " + image.name();
+            twice = Optional.of(other + " and " + image.name());
         }
         unnumbered |= number < 0;
         lowestNumber = number < 0 ? lowestNumber : Math.min(lowestNumber, number);
@@ -86,6 +84,6 @@ final class VideoLabels {
 
     /** Two files that label one frame, if there are any. */
     Optional<String> twice() {
-        return Optional.of(twice).filter(files -> !files.isEmpty());
+        return twice;
     }
 }

@@ -105,12 +105,9 @@ public final class VideoPrompts implements AutoCloseable {
                 Shape shape = inPixels(label);
                 ofFrame.add(new Label(label.image(), label.identity(), label.category(), shape));
                 if (shape.showsObject()) {
-                    outside.accept(
-                            !shape.points().isEmpty()
-                                            && (shape.bounds()[0] >= video.width()
-                                                    || shape.bounds()[1] >= video.height())
-                                    ? 1
-                                    : 0);
+                    double[] box = shape.bounds();
+                    boolean beyond = box[0] >= video.width() || box[1] >= video.height();
+                    outside.accept(beyond && !shape.points().isEmpty() ? 1 : 0);
                 }
                 if (label.identity() != null) {
                     complete |= firstSeen.computeIfAbsent(label.identity(), none -> frame) != frame;

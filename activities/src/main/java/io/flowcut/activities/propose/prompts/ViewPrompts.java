@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.prompts;
 import io.flowcut.activities.objects.ColourHistogram;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Identity;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.DetectionMasksStep;
 import io.flowcut.activities.segment.sam.Click;
 import io.flowcut.activities.video.View;
@@ -90,19 +91,13 @@ final class ViewPrompts {
                     }
                 }
             }
-            all.add(new Prompt(
-                    frame,
-                    new FrameObject(
-                            view.inView(given.pixels()).resized(worked.width(), worked.height()),
-                            !exact,
-                            exact ? 1 : own ? DetectionMasksStep.GIVEN_BOX : ROUGH_BOX,
-                            ColourHistogram.NONE,
-                            given.id() > 0
-                                    ? Identity.given(given.id())
-                                    : new Identity(frame, all.size(), /* whole= */ true),
-                            given.category(),
-                            null),
-                    points));
+            Rle mask = view.inView(given.pixels()).resized(worked.width(), worked.height());
+            double score = exact ? 1 : own ? DetectionMasksStep.GIVEN_BOX : ROUGH_BOX;
+            Identity identity =
+                    given.id() > 0 ? Identity.given(given.id()) : new Identity(frame, all.size(), /* whole= */ true);
+            FrameObject object =
+                    new FrameObject(mask, !exact, score, ColourHistogram.NONE, identity, given.category(), null);
+            all.add(new Prompt(frame, object, points));
         }
         return all;
     }

@@ -74,11 +74,9 @@ final class ClickChoice {
      */
     Optional<SamMask> first(int frame, List<Click> clicks, List<Click> box, Optional<Rle> earlier, int choice) {
         // A box says how large the object is, so it gets its own crop at once.
-        Crop crop = crop(
-                frame,
-                earlier.map(Rle::box).or(() -> box.stream().map(this::pixel).reduce(Box::with)),
-                clicks,
-                box);
+        Optional<Box> extent =
+                earlier.map(Rle::box).or(() -> box.stream().map(this::pixel).reduce(Box::with));
+        Crop crop = crop(frame, extent, clicks, box);
         Optional<Rle> kept = earlier.map(mask -> kept(crop, crop.cut(mask, segmenter.logits()), clicks));
         List<Answer> answers = answers(crop, clicks, box, kept);
         return answers.isEmpty() ? Optional.empty() : mask(crop, answers.get(Math.floorMod(choice, answers.size())));
@@ -145,12 +143,8 @@ final class ClickChoice {
     }
 
     private Crop crop(int frame, Optional<Box> object, List<Click> clicks, List<Click> box) {
-        return object.map(known -> crops.of(
-                        frame,
-                        Stream.concat(clicks.stream(), box.stream())
-                                .map(this::pixel)
-                                .reduce(known, Box::with)))
-                .orElseGet(() -> crops.whole(frame));
+        Stream<Box> clicked = Stream.concat(clicks.stream(), box.stream()).map(this::pixel);
+        return object.isEmpty() ? crops.whole(frame) : crops.of(frame, clicked.reduce(object.get(), Box::with));
     }
 
     private Box pixel(Click click) {

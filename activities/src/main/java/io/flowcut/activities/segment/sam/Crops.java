@@ -4,6 +4,7 @@ import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Chooses the crops of a shot. To see one takes SAM longest, so objects near each other share theirs. Thread-safe. */
 final class Crops {
@@ -59,12 +60,8 @@ final class Crops {
     }
 
     private Crop common(int frame, List<Box> objects) {
-        return new Crop(
-                frame,
-                objects.stream()
-                        .map(object -> around(object, MARGIN))
-                        .reduce(Box::with)
-                        .orElseThrow());
+        Stream<Box> own = objects.stream().map(object -> around(object, MARGIN));
+        return new Crop(frame, own.reduce(Box::with).orElseThrow());
     }
 
     Crop whole(int frame) {

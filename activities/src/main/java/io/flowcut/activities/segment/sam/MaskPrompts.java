@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.sam2.Prompt;
@@ -44,17 +45,13 @@ final class MaskPrompts {
     }
 
     private static Prompt in(Box box, List<float[]> points) {
-        float[] corners = {4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom()};
-        float[] all = new float[2 * points.size() + corners.length];
-        for (int i = 0; i < points.size(); i++) {
-            System.arraycopy(points.get(i), 0, all, 2 * i, 2);
-        }
-        System.arraycopy(corners, 0, all, 2 * points.size(), corners.length);
+        List<float[]> places = new ArrayList<>(points);
+        places.add(new float[] {4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom()});
         int[] labels = new int[points.size() + 2];
         Arrays.fill(labels, Prompt.ON);
         labels[labels.length - 2] = Prompt.TOP_LEFT;
         labels[labels.length - 1] = Prompt.BOTTOM_RIGHT;
-        return new Prompt(all, labels);
+        return new Prompt(Floats.concat(places.toArray(float[][]::new)), labels);
     }
 
     /** The deepest point first. Each one clears about its share of the mask, so that they cover it evenly. */

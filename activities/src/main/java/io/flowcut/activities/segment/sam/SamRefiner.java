@@ -34,8 +34,6 @@ public final class SamRefiner implements AutoCloseable {
     }
 
     /**
-     * Refines the masks.
-     *
      * @param alive run now and then; may throw to end the work
      * @return the masks of each frame
      */

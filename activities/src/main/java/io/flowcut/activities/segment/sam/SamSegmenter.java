@@ -79,8 +79,8 @@ final class SamSegmenter implements Segmenter {
     @Override
     public List<Proposal> propose(Crop crop, Prompt prompt) {
         alive.run();
-        ImageEmbedding picture = see(crop);
-        return model.run("an image", sam -> sam.propose(picture, prompt));
+        ImageEmbedding image = see(crop);
+        return model.run("an image", sam -> sam.propose(image, prompt));
     }
 
     @Override
@@ -91,15 +91,15 @@ final class SamSegmenter implements Segmenter {
                 .filter(one -> !one.equals(seed))
                 .map(this::memory)
                 .toList();
-        ImageEmbedding picture = see(crop);
-        List<Proposal> proposals = model.run("an image", sam -> sam.follow(picture, shown, others));
+        ImageEmbedding image = see(crop);
+        List<Proposal> proposals = model.run("an image", sam -> sam.follow(image, shown, others));
         return Collections.max(proposals, Comparator.comparingDouble(Proposal::score));
     }
 
-    private Memory memory(SamMask drawn) {
-        return memories.get(drawn, key -> {
-            ImageEmbedding picture = see(drawn.crop());
-            return model.run("an image", sam -> sam.remember(picture, drawn.proposal()));
+    private Memory memory(SamMask mask) {
+        return memories.get(mask, key -> {
+            ImageEmbedding image = see(mask.crop());
+            return model.run("an image", sam -> sam.remember(image, mask.proposal()));
         });
     }
 

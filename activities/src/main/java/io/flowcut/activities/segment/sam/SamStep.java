@@ -125,13 +125,10 @@ public final class SamStep {
     }
 
     private static FrameObjects resized(int frame, List<FrameObject> masks, int width, int height) {
-        return new FrameObjects(
-                frame,
-                width,
-                height,
-                masks.stream()
-                        .map(mask -> mask.resized(width, height))
-                        .filter(mask -> mask.mask().area() > 0)
-                        .toList());
+        List<FrameObject> resized = masks.stream()
+                .map(mask -> mask.resized(width, height))
+                .filter(mask -> mask.mask().area() > 0)
+                .toList();
+        return new FrameObjects(frame, width, height, resized);
     }
 }

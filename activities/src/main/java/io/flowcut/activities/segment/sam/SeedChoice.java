@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * Lets the shot vote on what the object in a prompt is. SAM makes proposals in some frames all over the shot, and the winner of each frame is
  * tracked into the others. The one with most support in all of them is the seed, from which the object is tracked.
  */
-final class SeedChoice {
+record SeedChoice(Segmenter segmenter, Crops crops) {
     /** Frames that vote for the first object of a shot, and for others. */
     private static final int PROBES = 5;
 
@@ -27,14 +27,6 @@ final class SeedChoice {
 
     /** Share of a seed that other objects may have. */
     private static final double MOST_TAKEN = 0.3;
-
-    private final Segmenter segmenter;
-    private final Crops crops;
-
-    SeedChoice(Segmenter segmenter, Crops crops) {
-        this.segmenter = segmenter;
-        this.crops = crops;
-    }
 
     /** @param support the mean over the frames that voted; 0.2 to 1 for most objects, and next to 0 for shadows and spray */
     record Seed(SamMask predicted, double support) {}

@@ -1,6 +1,7 @@
 package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.flow.FlowEstimator;
+import io.flowcut.activities.objects.ColourHistogram;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.Rle;
@@ -99,11 +100,9 @@ final class ShotMasks {
                 // The masks that led to it were good enough to be matched.
                 double score = Math.max(
                         MatchingConfig.DEFAULT.minMaskScore(), objects.get(i).score());
-                masks.add(new FrameObject(
-                                segmented,
-                                score,
-                                ColourMeter.process(shot.images().get(frame), segmented.decode()))
-                        .with(new Identity(shot.first(), i, /* whole= */ true), null, null));
+                ColourHistogram colours = ColourMeter.process(shot.images().get(frame), segmented.decode());
+                Identity identity = new Identity(shot.first(), i, /* whole= */ true);
+                masks.add(new FrameObject(segmented, score, colours).with(identity, null, null));
             }
         }
         Rle taken = Rle.union(voted);

@@ -179,12 +179,7 @@ final class ShotTracker {
                 .average()
                 .orElse(0);
         // The root, because the score of a track is the square of that of its masks.
-        return frames == 0
-                ? 0
-                : Math.min(
-                        1,
-                        scores
-                                * Math.sqrt(
-                                        predictedIou / (frames * object.seen().size())));
+        double root = Math.sqrt(predictedIou / (frames * object.seen().size()));
+        return frames == 0 ? 0 : Math.min(1, scores * root);
     }
 }
