@@ -34,7 +34,7 @@ class Run(NamedTuple):
 
 RUNS = {
     **{clips: Run(clips) for clips in ("davis17", "third", "fixed", "grey", "street", "animals")},
-    **{f"{clips}-tiled": Run(clips, "--set instances.alwaysTiled=true", reuses=clips) for clips in ("davis17", "third")},
+    **{f"{name}-tiled": Run(name, "--set instances.alwaysTiled=true", reuses=name) for name in ("davis17", "third")},
     "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),
     **{
         f"davis17-score-{score}": Run("davis17", f"--set matching.minTrackScore={score}", reuses="davis17")
