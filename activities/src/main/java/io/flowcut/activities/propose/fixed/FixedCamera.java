@@ -71,17 +71,18 @@ public final class FixedCamera {
     /** @param alive run for each frame that is read */
     public static Verdict judge(VideoInfo view, Host host, FrameRange shot, Runnable alive) {
         try (FrameSource source = host.videos().apply(view)) {
-            return judge(shot, new FrameSize(view.width(), view.height()), t -> {
+            IntFunction<RgbImage> read = t -> {
                 alive.run();
                 return source.read(t);
-            });
+            };
+            return isWorthASample(shot, new FrameSize(view.width(), view.height()), read)
+                    ? Scene.of(view, shot, read).verdict()
+                    : Verdict.NOTHING;
         }
     }
 
-    static Verdict judge(FrameRange shot, FrameSize frame, IntFunction<RgbImage> read) {
-        return shot.size() < FEWEST_FRAMES || plainlyMoves(shot, frame, read)
-                ? Verdict.NOTHING
-                : Scene.of(shot, frame, read).verdict();
+    static boolean isWorthASample(FrameRange shot, FrameSize frame, IntFunction<RgbImage> read) {
+        return shot.size() >= FEWEST_FRAMES && !plainlyMoves(shot, frame, read);
     }
 
     /** Three frames spare most videos the sample. They are not the first ones, in which a hand may still place the animals. */

@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.step.Work;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
@@ -63,8 +64,11 @@ public final class FixedFinder {
 
             StepKey checkpoints = objects.apply(keys.chunks().get(0));
             int[] done = {resumed};
+            long[] reads = {0};
             IntFunction<RgbImage> read = t -> {
-                progress.finished(done[0]);
+                progress.done(
+                        new StepStats(STEP, done[0] - resumed, resumed, time.seconds()),
+                        new Work("frames read for subtraction", ++reads[0], 0));
                 return source.read(t);
             };
             Consumer<List<FrameObjects>> sink = part -> {
@@ -78,7 +82,12 @@ public final class FixedFinder {
                         parts.stream().filter(part -> part.first() < resumed).count();
                 if (first < parts.size() && chosen.test(shot)) {
                     boolean movingOnly = keys.config().instances().movingOnly();
-                    find(new FixedShot(shot, frame, counts, movingOnly, read), parts, first, checkpoints, sink);
+                    find(
+                            new FixedShot(Scene.of(keys.video(), shot, read), shot, frame, counts, movingOnly, read),
+                            parts,
+                            first,
+                            checkpoints,
+                            sink);
                 } else {
                     parts.subList(first, parts.size()).forEach(part -> sink.accept(empty(part)));
                 }

@@ -72,13 +72,19 @@ final class FixedShot {
     record Found(List<FrameObjects> frames, Checkpoint next) {}
 
     /** @param read gives a frame of the video, which has this size */
-    FixedShot(FrameRange shot, FrameSize frame, Counts counts, boolean movingOnly, IntFunction<RgbImage> read) {
+    FixedShot(
+            Scene scene,
+            FrameRange shot,
+            FrameSize frame,
+            Counts counts,
+            boolean movingOnly,
+            IntFunction<RgbImage> read) {
         this.shot = shot;
         this.frame = frame;
         this.counts = counts;
         this.movingOnly = movingOnly;
         this.read = read;
-        scene = Scene.of(shot, frame, read);
+        this.scene = scene;
         size = scene.background().image().size();
         // Objects that always touch would pass for one large one.
         double counted = counts.count() > 0

@@ -75,7 +75,9 @@ record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals) {
     }
 
     FixedCamera.Verdict verdict() {
-        return FixedCamera.judge(shot(), SIZE, this::read);
+        return FixedCamera.isWorthASample(shot(), SIZE, this::read)
+                ? Scene.of(shot(), SIZE, this::read).verdict()
+                : FixedCamera.Verdict.NOTHING;
     }
 
     static Counts counted(int count) {
@@ -84,7 +86,8 @@ record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals) {
 
     /** By identity and frame, what is found. */
     Map<Integer, NavigableMap<Integer, FrameObject>> tracks(Counts counts, boolean movingOnly) {
-        FixedShot finder = new FixedShot(shot(), SIZE, counts, movingOnly, this::read);
+        FixedShot finder =
+                new FixedShot(Scene.of(shot(), SIZE, this::read), shot(), SIZE, counts, movingOnly, this::read);
         Map<Integer, NavigableMap<Integer, FrameObject>> tracks = new TreeMap<>();
         FixedShot.Checkpoint checkpoint = finder.start();
         for (FrameRange part : PartWriter.parts(shot())) {

@@ -19,11 +19,11 @@ class FixedCameraTest {
         Arena arena =
                 new Arena(60, (t, x, y) -> 3 * Floor.BEDDING.grey(t, x + 2 * t, y) - 320, FixedCameraTest::walker);
         List<Integer> read = new ArrayList<>();
-        FixedCamera.Verdict verdict = FixedCamera.judge(arena.shot(), Arena.SIZE, t -> {
+        boolean worth = FixedCamera.isWorthASample(arena.shot(), Arena.SIZE, t -> {
             read.add(t);
             return arena.read(t);
         });
-        assertThat(verdict.isSteady()).isFalse();
+        assertThat(worth).isFalse();
         assertThat(read).hasSize(3);
     }
 
