@@ -1,6 +1,5 @@
 package io.flowcut.activities.segment;
 
-import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.StepProgress;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Lets SAM track objects through windows of frames, prompted with the masks of the CRF. */
@@ -48,7 +48,7 @@ final class SamTrackingSegmenter implements Segmenter {
             try (SamRefiner refiner = open()) {
                 return new Found(refiner.model(), refiner.identity());
             }
-        });
+        })::get;
     }
 
     private SamRefiner open() {

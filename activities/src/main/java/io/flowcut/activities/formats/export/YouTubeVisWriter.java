@@ -6,8 +6,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.google.common.collect.Iterators;
-import com.google.common.collect.PeekingIterator;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Rle;
@@ -20,11 +18,11 @@ import io.flowcut.workflows.video.FrameRange;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -256,16 +254,26 @@ public final class YouTubeVisWriter implements AutoCloseable {
 
     /** A value for each frame, made when it is written. */
     private static <T> Iterable<@Nullable T> byFrame(List<TrackMask> masks, FrameRange part, Function<Rle, T> value) {
-        return () -> {
-            PeekingIterator<TrackMask> rest =
-                    Iterators.peekingIterator(masks.listIterator(TrackMask.before(masks, part.first())));
-            return Iterators.<Integer, @Nullable T>transform(
-                    IntStream.range(part.first(), part.end()).iterator(), frame -> {
-                        Rle mask = rest.hasNext() && rest.peek().frame() == frame
-                                ? rest.next().mask()
-                                : null;
-                        return mask == null || mask.area() == 0 ? null : value.apply(mask);
-                    });
+        return () -> new Iterator<@Nullable T>() {
+            private final Iterator<TrackMask> rest = masks.listIterator(TrackMask.before(masks, part.first()));
+            private @Nullable TrackMask coming = rest.hasNext() ? rest.next() : null;
+            private int frame = part.first();
+
+            @Override
+            public boolean hasNext() {
+                return frame < part.end();
+            }
+
+            @Override
+            public @Nullable T next() {
+                TrackMask mask = coming;
+                frame++;
+                if (mask == null || mask.frame() >= frame) {
+                    return null;
+                }
+                coming = rest.hasNext() ? rest.next() : null;
+                return mask.mask().area() > 0 ? value.apply(mask.mask()) : null;
+            }
         };
     }
 
