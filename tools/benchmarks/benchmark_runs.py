@@ -5,6 +5,7 @@ import shutil
 from pathlib import Path
 from typing import NamedTuple
 
+from benchmark_copies import COPIES, write_copy
 from benchmark_inputs import write_examples, write_prompts
 from measure import flowcut
 
@@ -14,6 +15,8 @@ SIGLIP = "google/siglip2-base-patch16-224"
 DINOV2 = "facebook/dinov2-small"
 CLASSES = "swan,bicycle,person,car,cow,horse,rope,surfboard,dog,motorbike,pig,gun"
 CUTS = "--set features.model=dinov2-small"
+# The sets that are also labelled in each of their copies.
+COPIED = ("davis17", "street")
 TRAININGS = {"training": "", "short-training": "--set training.steps=1000 --set training.learningRate=0.001"}
 
 
@@ -30,11 +33,14 @@ class Run(NamedTuple):
     reuses: str = ""
     # What is made from the ground truth: "prompts", "crops" or "masks".
     given: str = ""
+    # The one of COPIES that is labelled in place of the clips.
+    copy: str = ""
 
 
 RUNS = {
     **{clips: Run(clips) for clips in ("davis17", "third", "fixed", "grey", "street", "animals")},
     **{f"{name}-tiled": Run(name, "--set instances.alwaysTiled=true", reuses=name) for name in ("davis17", "third")},
+    **{f"{clips}-{copy}": Run(clips, copy=copy) for clips in COPIED for copy in COPIES},
     "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),
     **{
         f"davis17-score-{score}": Run("davis17", f"--set matching.minTrackScore={score}", reuses="davis17")
@@ -74,6 +80,12 @@ class Runs(NamedTuple):
         if not (self.out / "models" / Path(model).name).exists():
             flowcut("models", "add", model)
 
+    def clips(self, name: str) -> Path:
+        """The folder with the videos and the ground truth of a run."""
+        run = RUNS[name]
+        original = self.data / run.clips
+        return write_copy(original, run.copy, self.out / name / "clips") if run.copy else original
+
     def model(self, teacher: str, kind: str = "training") -> Path:
         dataset, training = self.out / teacher / "dataset", self.out / teacher / kind
         if not (training / "training.json").exists():
@@ -83,7 +95,7 @@ class Runs(NamedTuple):
 
     def labels(self, name: str) -> Path:
         run, folder = RUNS[name], self.out / name
-        labels, clips = folder / "labels", self.data / run.clips
+        labels, clips = folder / "labels", self.clips(name)
         if (labels / "report.html").exists():
             return labels
         for model in run.downloads:

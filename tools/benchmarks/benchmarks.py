@@ -8,15 +8,18 @@ street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.
 {"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016, and animals has Videos and gt.
 docs/benchmarks.md names the clips.
 
-It needs its requirements.txt, chromium and chromedriver. All parts together take hours on two cores. Each prints its
-numbers and keeps them in OUT/results; the images go to OUT/images. A second call reuses what OUT has, so take a new
-OUT after a change of the program. FLOWCUT names another program than ./flowcut.
+It needs its requirements.txt, ffmpeg, chromium and chromedriver. All parts together take hours on two cores. Each
+prints its numbers and keeps them in OUT/results; the images go to OUT/images. A second call reuses what OUT has, so
+take a new OUT after a change of the program. FLOWCUT names another program than ./flowcut.
+
+Judge a change of the method by the parts davis17-copies and street-copies: the mean over a set and five copies of it.
 """
 
 import argparse
 import json
 import os
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -27,7 +30,8 @@ from typing import Any
 
 import overlays
 import screenshots
-from benchmark_runs import RUNS, SAM, Runs
+from benchmark_copies import COPIES
+from benchmark_runs import COPIED, RUNS, SAM, Runs
 from measure import FLOWCUT, flowcut, result
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -35,13 +39,35 @@ ROOT = Path(__file__).resolve().parents[2]
 FOUND = 0.5
 
 
+def numbers(metrics: dict[str, Any]) -> dict[str, float]:
+    return {key: value for key, value in metrics.items() if isinstance(value, int | float)}
+
+
 def line(title: str, metrics: dict[str, Any]) -> str:
-    numbers = (f"{key} {round(value, 3)}" for key, value in metrics.items() if isinstance(value, int | float))
-    return f"{title}: {', '.join(numbers)}"
+    return f"{title}: {', '.join(f'{key} {round(value, 3)}' for key, value in numbers(metrics).items())}"
 
 
-def evaluate(kind: str, truth: Path, predicted: Path) -> str:
-    return line(kind, result("evaluate", *kind.split(), "--gt", truth, "--pred", predicted))
+def evaluate(kind: str, truth: Path, predicted: Path) -> dict[str, Any]:
+    return result("evaluate", *kind.split(), "--gt", truth, "--pred", predicted)
+
+
+def evaluations(name: str, runs: Runs) -> dict[str, dict[str, Any]]:
+    """The metrics of a run, by the kind of evaluation."""
+    truth, labels = runs.clips(name), runs.labels(name)
+    if RUNS[name].clips == "street":
+        return {kind: evaluate(kind, truth, labels) for kind in ("mot", "mot --masks")}
+    if RUNS[name].clips == "animals":
+        return {"mot --centres": evaluate("mot --centres", truth, labels)}
+    return {"tracks": evaluate("tracks", truth, labels / "masks")}
+
+
+def over_copies(clips: str, runs: Runs) -> Iterator[str]:
+    """The mean and the spread of each metric over a set and its copies."""
+    evaluated = [evaluations(name, runs) for name in (clips, *(f"{clips}-{copy}" for copy in COPIES))]
+    for kind, first in evaluated[0].items():
+        values = {key: [copy[kind][key] for copy in evaluated] for key in numbers(first)}
+        for title, summary in (("mean", statistics.fmean), ("lowest", min), ("highest", max)):
+            yield line(f"{kind}, {title}", {key: summary(found) for key, found in values.items()})
 
 
 def named_rightly(truth: Path, labels: Path) -> str:
@@ -56,16 +82,11 @@ def named_rightly(truth: Path, labels: Path) -> str:
 
 def metrics(name: str, runs: Runs) -> Iterator[str]:
     run, labels = RUNS[name], runs.labels(name)
-    truth = runs.data / run.clips
-    if run.clips == "street":
-        yield evaluate("mot", truth, labels)
-        yield evaluate("mot --masks", truth, labels)
-    elif run.clips == "animals":
-        yield evaluate("mot --centres", truth, labels)
-    else:
-        yield evaluate("tracks", truth, labels / "masks")
+    truth = runs.clips(name)
+    yield from (line(kind, found) for kind, found in evaluations(name, runs).items())
     if name in ("davis17", "davis17-sam", "davis17-detector", "davis17-prompts"):
-        yield evaluate("davis --semi-supervised" if run.given else "davis", truth / "Annotations", labels / "masks")
+        kind = "davis --semi-supervised" if run.given else "davis"
+        yield line(kind, evaluate(kind, truth / "Annotations", labels / "masks"))
     if name in ("davis17-text", "davis17-crops", "davis17-masks"):
         yield named_rightly(truth, labels)
     if (cost := runs.out / name / "cost.json").exists():
@@ -116,6 +137,7 @@ def review_speed(runs: Runs) -> Iterator[str]:
 
 PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     **{name: partial(metrics, name) for name in RUNS},
+    **{f"{clips}-copies": partial(over_copies, clips) for clips in COPIED},
     "demo": lambda runs: printed(FLOWCUT, "demo", "--out", runs.out / "demo"),
     "paired-speed": paired_speed,
     "transformers": lambda runs: printed(sys.executable, "tools/benchmarks/transformers_speed.py", runs.data),
@@ -139,8 +161,11 @@ def main() -> None:
     for name in given.parts:
         if name not in PARTS:
             parser.error(f"{name}: no such part; --help lists them")
-        if name in RUNS and not (videos := given.data / RUNS[name].clips / "Videos").is_dir():
+        run = RUNS.get(name.removesuffix("-copies"))
+        if run and not (videos := given.data / run.clips / "Videos").is_dir():
             parser.error(f"{videos}: no such folder")
+        if run and (run.copy or name.endswith("-copies")) and not shutil.which("ffmpeg"):
+            parser.error(f"{name}: needs the program ffmpeg")
     runs = Runs(given.data.resolve(), given.out.resolve())
     os.environ["FLOWCUT_MODELS_CACHE"] = str(runs.out / "models")
     # Benchmarks must not register models on the user's own server.
