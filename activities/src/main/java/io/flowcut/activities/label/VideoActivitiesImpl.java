@@ -159,12 +159,9 @@ public final class VideoActivitiesImpl implements VideoActivities {
     MatchingResult matchMasks(ChunkRequest video, StepProgress progress) {
         VideoWork work =
                 VideoWork.of(video.video().view(), video.config(), networks).applicable(host, progress);
-        // The weakest first, since a stronger one may add to its objects.
-        for (int i = work.proposers().size() - 1; i >= 0; i--) {
-            if (work.proposers().get(i).mayBeSkipped()) {
-                catchUp(work.proposers().get(i), work.keys(), progress);
-            }
-        }
+        work.proposers().stream()
+                .filter(Proposer::mayBeSkipped)
+                .forEach(proposer -> catchUp(proposer, work.keys(), progress));
         MatchingResult matched = new ProposerMatching(host, video.video(), work, progress).process();
         VideoInfo described = video.video();
         for (Proposer proposer : work.proposers()) {

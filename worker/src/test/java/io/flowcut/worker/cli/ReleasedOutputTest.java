@@ -174,18 +174,15 @@ class ReleasedOutputTest extends CommandTest {
                 "--set",
                 "footage.end=20f",
                 "--set",
-                "fixed.camera=never",
-                "--set",
                 "classes.examples=" + path("examples"));
 
         assertThat(framesByClass()).isEqualTo(Map.of("red", RANGE, "crate", RANGE));
         assertThat(json("labels/annotations.json").get("categories")).isEqualTo(released.get("categories"));
         assertThat(checked(json("labels/annotations.json"))).hasSize(1).isEqualTo(checked(released));
         assertThat(files("labels/masks")).hasSameSizeAs(masks).containsAllEntriesOf(masks);
-        // The release divided the foreground by another method, so objects and masks are computed again.
         assertThat(json("labels/run.json").get("steps"))
-                .filteredOn(step -> step.get("step").asText().matches("flow|tokens"))
-                .hasSize(2)
+                .filteredOn(step -> step.get("step").asText().matches("flow|tokens|objects|crf"))
+                .hasSize(4)
                 .allSatisfy(step -> assertThat(step.get("computed").asInt()).isZero());
     }
 

@@ -82,12 +82,11 @@ class UpgradeTest {
                     .flatMap(client::streamHistory)
                     .toList();
             assertThat(events).noneMatch(HistoryEvent::hasWorkflowTaskFailedEventAttributes);
-            // A released worker finds no objects under its own keys after today's, and then begins the video again.
             assertThat(events)
-                    .as("today's worker makes up for what a released one has stored under other keys")
-                    .noneMatch(event -> event.getActivityTaskFailedEventAttributes()
-                            .getIdentity()
-                            .startsWith(today.pid() + "@"));
+                    .as("no video begins again because a released worker has left out a step")
+                    .allMatch(event -> event.getWorkflowExecutionStartedEventAttributes()
+                            .getContinuedExecutionRunId()
+                            .isEmpty());
             for (ProgramProcess worker : List.of(released, today, rolledBack)) {
                 assertThat(worker.err()).contains("computed frames").doesNotContain("Unrecognized field");
                 assertThat(events)

@@ -61,12 +61,6 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
         return true;
     }
 
-    /** Workers of 0.2.0 and before store the objects of their own method, under other keys. */
-    @Override
-    public boolean mayBeSkipped() {
-        return true;
-    }
-
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
         return new ObjectFinder(host, fusion, config.instances())
                 .process(keys, chunk -> key(keys, chunk), new Shots(host.store(), keys).starts(), progress);

@@ -25,7 +25,7 @@ import java.util.function.IntConsumer;
  */
 public final class ObjectFinder {
     public static final String STEP = Shots.STEP;
-    private static final int VERSION = 23;
+    private static final int VERSION = 20;
 
     private final Host host;
     private final FusionNetwork fusion;
