@@ -174,6 +174,8 @@ class ReleasedOutputTest extends CommandTest {
                 "--set",
                 "footage.end=20f",
                 "--set",
+                "fixed.camera=never",
+                "--set",
                 "classes.examples=" + path("examples"));
 
         assertThat(framesByClass()).isEqualTo(Map.of("red", RANGE, "crate", RANGE));
@@ -184,6 +186,28 @@ class ReleasedOutputTest extends CommandTest {
                 .filteredOn(step -> step.get("step").asText().matches("flow|tokens|objects|crf"))
                 .hasSize(4)
                 .allSatisfy(step -> assertThat(step.get("computed").asInt()).isZero());
+    }
+
+    @Test
+    void aDrawnTrackStaysWhenBackgroundSubtractionTakesOverFromMotion() throws IOException {
+        unpackRelease("913ce73d");
+        List<String> drawn = checked(json("labels/annotations.json"));
+
+        succeed(
+                "label",
+                path("clip.mp4"),
+                "--out",
+                path("labels"),
+                "--start",
+                "4f",
+                "--end",
+                "20f",
+                "--examples",
+                path("examples"));
+
+        assertThat(json("labels/run.json").at("/videos/0/fixedCamera")).isNotEmpty();
+        assertThat(checked(json("labels/annotations.json"))).hasSize(1).isEqualTo(drawn);
+        assertThat(framesByClass()).containsEntry("red", RANGE).containsEntry("crate", RANGE);
     }
 
     @Test
