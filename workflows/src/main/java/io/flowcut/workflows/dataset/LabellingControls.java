@@ -47,6 +47,7 @@ public interface LabellingControls {
      * @param newer takes the place of {@code known} where not every release can read the report
      * @hidden
      */
+    @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on methods, which Error Prone does not know
     @SignalMethod(name = VideoWorkflow.ENDED_SIGNAL)
     void videoEnded(@Nullable VideoEnd known, @Nullable Object newer);
 }
