@@ -15,6 +15,7 @@ import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.probe.Selection;
 import io.flowcut.workflows.TaskQueues;
@@ -28,6 +29,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** Proposes what differs from the background of a fixed camera: in the shots that {@link FixedCamera} finds suitable, or in all if the user says so. */
@@ -36,6 +38,11 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
     public static final double DOUBTFUL = 0.55;
 
     private static final String STAGE = "background";
+
+    /** A shot with less of both is over before its objects have left their places, so its background is never seen. */
+    private static final double FEWEST_SECONDS = 0.5;
+
+    private static final int FEWEST_FRAMES = 50;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         Plan plan = config.plan();
@@ -97,9 +104,7 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
     /** Prompts need flow, so a video that has some is decided shot by shot. */
     @Override
     public Optional<PipelineConfig> takeOver(VideoKeys keys, Host host, StepProgress progress) {
-        return !config.fixed().forced()
-                        && !config.prompts().given()
-                        && verdict(keys, keys.wholeVideo(), host, progress).suits()
+        return !config.fixed().forced() && !config.prompts().given() && suits(keys, keys.wholeVideo(), host, progress)
                 ? Optional.of(config.with(FixedConfig.WHOLE_VIDEO))
                 : Optional.empty();
     }
@@ -140,9 +145,15 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
         List<Integer> starts = new Shots(host.store(), keys).starts();
         return IntStream.range(0, starts.size())
                 .mapToObj(i -> PartWriter.shot(starts, i, keys.video().frames()))
-                .filter(shot -> config.fixed().forced()
-                        || verdict(keys, shot, host, progress).suits())
+                .filter(shot -> config.fixed().forced() || suits(keys, shot, host, progress))
                 .toList();
+    }
+
+    private boolean suits(VideoKeys keys, FrameRange shot, Host host, StepProgress progress) {
+        IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
+        double duration = seconds.applyAsDouble(shot.end() - 1) - seconds.applyAsDouble(shot.first());
+        return (duration >= FEWEST_SECONDS || shot.size() >= FEWEST_FRAMES)
+                && verdict(keys, shot, host, progress).suits();
     }
 
     /** It is stored, so that each shot is judged once. */
