@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.track.VideoTracks;
@@ -128,7 +129,8 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
                 kept.add(embedding);
             }
         }
-        VideoResult replaced = VideoTracks.replace(store, video, tracks, config.matching(), Optional.empty());
+        VideoResult replaced = VideoTracks.replace(
+                store, video, Lineage.carry(tracks, List.of(found)), config.matching(), Optional.empty());
         Named named = new Named(
                 replaced.tracks(),
                 replaced.segments(),

@@ -3,6 +3,7 @@ package io.flowcut.activities.corrections;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.NearbyTracks.Near;
+import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
@@ -116,7 +117,7 @@ public record Corrections(
 
     /** The labels of a video: {@link #merge}, without what {@link Occlusion} hides. */
     public List<Track> apply(List<Track> found) {
-        return visible(merge(found));
+        return Lineage.carry(visible(merge(found)), List.of(found));
     }
 
     /** Puts the checked tracks in the place of what a labelling found of the same objects. */

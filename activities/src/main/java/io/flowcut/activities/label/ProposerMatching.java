@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.propose.api.Proposer;
@@ -106,7 +107,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                     ? new CrossCheck(all.get(i), spill, alive).process(weak)
                     : new TrackCombination(all.get(i), weak, preferred).process(spill, alive);
         }
-        return tracks;
+        return Lineage.carry(tracks, found);
     }
 
     private List<Track> admitted(List<Track> weak, Proposer stronger) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param score quality score in [0, 1]
  * @param masks at least one, by frame, at most one a frame
  * @param named its class; null where it has none
+ * @param parent the id of the track that ended by dividing into this and others; 0 where there is none. {@link Lineage} keeps it right.
  */
 public record Track(
         int id,
@@ -22,7 +23,8 @@ public record Track(
         @JsonDeserialize(using = MaskSpill.Deserializer.class)
         List<TrackMask> masks,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TrackClass named) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TrackClass named,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int parent) {
     public Track {
         // Those of a spill cannot change, and were checked when they were added.
         boolean spilled = masks instanceof MaskSpill.Paged;
@@ -37,6 +39,11 @@ public record Track(
         }
     }
 
+    /** A track without a parent. */
+    public Track(int id, double score, List<TrackMask> masks, @Nullable TrackClass named) {
+        this(id, score, masks, named, 0);
+    }
+
     /** A track without a class. */
     public Track(int id, double score, List<TrackMask> masks) {
         this(id, score, masks, null);
@@ -47,13 +54,17 @@ public record Track(
         return named == null ? ClassNames.NONE : named.name();
     }
 
-    /** The same under another number. */
+    /** The same under another number, and without a parent, whose number may change too. */
     public Track numbered(int number) {
         return new Track(number, score, masks, named);
     }
 
     public Track scored(double other) {
-        return new Track(id, other, masks, named);
+        return new Track(id, other, masks, named, parent);
+    }
+
+    public Track childOf(int other) {
+        return other == parent ? this : new Track(id, score, masks, named, other);
     }
 
     /** The frames from its first to its last one. */

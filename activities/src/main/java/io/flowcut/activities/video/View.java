@@ -210,7 +210,7 @@ public final class View {
         }
         return Optional.of(whole.build())
                 .filter(all -> !all.isEmpty())
-                .map(all -> new Track(track.id(), track.score(), all, track.named()));
+                .map(all -> new Track(track.id(), track.score(), all, track.named(), track.parent()));
     }
 
     /** A segment of this view with the frame indices and the pixels of the whole video. */

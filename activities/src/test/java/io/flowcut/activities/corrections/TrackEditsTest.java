@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
@@ -41,6 +42,45 @@ class TrackEditsTest {
 
     private static List<Integer> frames(Track track) {
         return track.masks().stream().map(TrackMask::frame).toList();
+    }
+
+    /** The tracks after an edit, each as its number and its parent's, where 1 divides into 2 and 3. */
+    private static List<String> family(Consumer<TrackEdits> edit) {
+        List<Track> found = List.of(
+                track(1, 10, 0, 4),
+                track(2, 4, 4, 8).childOf(1),
+                track(3, 16, 4, 8).childOf(1),
+                track(4, 40, 0, 2));
+        return edit(found, Corrections.NONE, edit).apply(found).stream()
+                .map(track -> track.id() + "<" + track.parent())
+                .toList();
+    }
+
+    @Test
+    void aDivisionPassesToTheTracksThatHaveItsMasksAfterAnEdit() {
+        assertThat(family(edits -> edits.name(2, "cell"))).containsExactly("1<0", "2<1", "3<1", "4<0");
+        assertThat(family(edits -> edits.cut(2, 4, 6))).containsExactly("1<0", "2<1", "3<1", "4<0");
+        assertThat(family(edits -> edits.split(1, 2))).containsExactly("1<0", "2<5", "3<5", "4<0", "5<0");
+        assertThat(family(edits -> edits.join(List.of(4, 1)))).containsExactly("2<4", "3<4", "4<0");
+    }
+
+    @Test
+    void aParentThatIsDeletedOrGoesOnIsNamedNoMore() {
+        assertThat(family(edits -> edits.join(List.of(1, 2)))).containsExactly("1<0", "3<0", "4<0");
+        assertThat(family(edits -> {
+                    edits.delete(1);
+                    edits.add(Map.of(0, square(25)));
+                }))
+                .containsExactly("1<0", "2<0", "3<0", "4<0");
+    }
+
+    @Test
+    void onlyATrackWithAParentIsStoredWithOne() {
+        Track plain = track(2, 0, 0, 1);
+        assertThat(Json.text(plain)).doesNotContain("parent");
+        assertThat(List.of(plain, plain.childOf(1)))
+                .allSatisfy(track ->
+                        assertThat(Json.own(Json.bytes(track), Track.class)).isEqualTo(track));
     }
 
     @Test

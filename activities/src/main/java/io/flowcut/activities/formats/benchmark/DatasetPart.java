@@ -119,7 +119,9 @@ public final class DatasetPart implements LabelledDataset {
                             .toList()
                     : track.masks();
             if (!onlyComplete || !masks.isEmpty()) {
-                consumer.accept(new LabelledTrack(track.id(), category, track.score(), track.crowd(), masks));
+                // A parent may have no complete frame.
+                long parent = onlyComplete ? 0 : track.parent();
+                consumer.accept(new LabelledTrack(track.id(), category, track.score(), track.crowd(), masks, parent));
             }
         });
     }

@@ -42,12 +42,13 @@ public interface LabelledDataset {
      * @param score how sure the label is; 1 for truth
      * @param crowd whether it is a crowd of objects
      * @param masks its masks by frame, at most one a frame; may be empty
+     * @param parent the id of the track that it divided from; 0 where there is none
      */
-    record LabelledTrack(long id, int category, double score, boolean crowd, List<TrackMask> masks) {
+    record LabelledTrack(long id, int category, double score, boolean crowd, List<TrackMask> masks, long parent) {
 
         /** A single object. */
         public LabelledTrack(long id, int category, double score, List<TrackMask> masks) {
-            this(id, category, score, /* crowd= */ false, masks);
+            this(id, category, score, /* crowd= */ false, masks, 0);
         }
 
         /** The track in the labelled frames; empty where a person drew it in others alone. */
@@ -57,7 +58,9 @@ public interface LabelledDataset {
             }
             List<TrackMask> some =
                     masks.stream().filter(mask -> frames.contains(mask.frame())).toList();
-            return some.isEmpty() ? Optional.empty() : Optional.of(new LabelledTrack(id, category, score, crowd, some));
+            return some.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new LabelledTrack(id, category, score, crowd, some, 0));
         }
     }
 

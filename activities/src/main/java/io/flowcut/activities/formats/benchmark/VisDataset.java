@@ -152,7 +152,7 @@ final class VisDataset implements LabelledDataset {
             }
             VisFile.Entry first = pieces.get(0);
             consumer.accept(new LabelledTrack(
-                    first.trackId(), first.categoryId(), first.score(), first.crowd(), masks.build()));
+                    first.trackId(), first.categoryId(), first.score(), first.crowd(), masks.build(), first.parent()));
         }
     }
 

@@ -80,6 +80,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
             int iscrowd,
             double score,
             long trackId,
+            @Nullable Long parentTrackId,
             @Nullable Boolean checked,
             @Nullable Double classScore,
             @Nullable Boolean continued,
@@ -212,7 +213,8 @@ public final class YouTubeVisWriter implements AutoCloseable {
         int category = Objects.requireNonNull(categoryIds.get(track.className()), track.className());
         TrackClass named = track.named();
         Rle first = track.masks().get(0).mask();
-        LabelledTrack labelled = new LabelledTrack(track.id(), category, track.score(), track.masks());
+        LabelledTrack labelled = new LabelledTrack(
+                track.id(), category, track.score(), /* crowd= */ false, track.masks(), track.parent());
         Double classScore = named == null ? null : named.score();
         annotation(videoId, part, first.width(), first.height(), labelled, checked ? true : null, classScore);
     }
@@ -240,6 +242,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 track.crowd() ? 1 : 0,
                 track.score(),
                 track.id(),
+                track.parent() > 0 ? track.parent() : null,
                 checked,
                 classScore,
                 TrackMask.before(masks, part.first()) > 0 ? true : null,

@@ -78,6 +78,7 @@ public final class VisFile {
      * @param trackId number of the object in its video; the id where the file does not say
      * @param score how sure a result is; 1 for truth without a score
      * @param area mean area in pixels over the frames that it is seen in, as the file says; -1 where it does not say
+     * @param parent the {@code trackId} of the object that it divided from; 0 where there is none
      */
     public record Entry(
             int index,
@@ -88,7 +89,8 @@ public final class VisFile {
             int categoryId,
             double score,
             boolean crowd,
-            double area) {}
+            double area,
+            long parent) {}
 
     private final JsonFile file;
     private final boolean results;
@@ -194,7 +196,8 @@ public final class VisFile {
                     category(entry.categoryId(), truth),
                     entry.score(),
                     entry.crowd(),
-                    entry.area());
+                    entry.area(),
+                    entry.parent());
         });
     }
 
@@ -259,6 +262,7 @@ public final class VisFile {
     private Entry entry(JsonPlace element, int index, long offset) {
         JsonPlace score = element.get("score");
         JsonPlace track = element.get("track_id");
+        JsonPlace parent = element.get("parent_track_id");
         JsonPlace crowd = element.get("iscrowd");
         JsonPlace areas = element.get("areas");
         long id = results ? index + 1 : element.get("id").whole(0, Long.MAX_VALUE);
@@ -272,7 +276,8 @@ public final class VisFile {
                 category(element.get("category_id")),
                 !results && score.isMissing() ? 1 : score.finite(),
                 !results && !crowd.isMissing() && crowd.flag(),
-                results || areas.isMissing() ? -1 : meanArea(areas));
+                results || areas.isMissing() ? -1 : meanArea(areas),
+                results || parent.isMissing() ? 0 : parent.whole(0, Long.MAX_VALUE));
     }
 
     private static int category(JsonPlace id) {

@@ -53,7 +53,7 @@ class DoubtfulTracksTest {
                     return new TrackMask(frame, Rle.encode(mask), score);
                 })
                 .toList();
-        return new LabelledDataset.LabelledTrack(id, 1, score, false, masks);
+        return new LabelledDataset.LabelledTrack(id, 1, score, masks);
     }
 
     @Test
