@@ -72,7 +72,16 @@ final class LabelOutput {
                 id,
                 ",\"footage\":"
                         + Json.text(new Footage(
-                                new LabelledFrames(0, 20, step), region, false, List.of(), 1, 0, Footage.SDR, false)));
+                                new LabelledFrames(0, 20, step),
+                                region,
+                                false,
+                                List.of(),
+                                1,
+                                0,
+                                Footage.SDR,
+                                false,
+                                0,
+                                0)));
         return this;
     }
 

@@ -1,6 +1,7 @@
 package io.flowcut.workflows.video;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.flowcut.workflows.upgrade.Added;
 import java.util.List;
 
 /**
@@ -14,6 +15,8 @@ import java.util.List;
  * @param idleFrames frames that have the masks of an earlier one because only noise has changed since
  * @param hdr {@code PQ}, {@code HLG} or {@link #SDR}
  * @param toneMapped whether HDR frames were converted to SDR
+ * @param frameInterval seconds from one frame to the next, where the metadata of a TIFF stack give them; else 0
+ * @param pixelSize the side of a pixel in micrometres, likewise
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Footage(
@@ -24,7 +27,9 @@ public record Footage(
         double stride,
         int idleFrames,
         String hdr,
-        boolean toneMapped) {
+        boolean toneMapped,
+        @Added double frameInterval,
+        @Added double pixelSize) {
 
     public static final String SDR = "none";
 
@@ -42,6 +47,6 @@ public record Footage(
     /** Of a video that is labelled whole, and as it is. */
     public static Footage plain(int frames, int width, int height) {
         return new Footage(
-                LabelledFrames.all(frames), new Box(0, 0, width, height), false, List.of(), 1, 0, SDR, false);
+                LabelledFrames.all(frames), new Box(0, 0, width, height), false, List.of(), 1, 0, SDR, false, 0, 0);
     }
 }

@@ -93,7 +93,9 @@ final class ViewFinder {
                 Math.round(10 * found.stride()) / 10.0,
                 found.idle(),
                 whole.hdr().map(ToneMap::name).orElse(Footage.SDR),
-                toneMapped);
+                toneMapped,
+                0,
+                0);
         boolean plain = layout.hasAllPixels()
                 && layout.labelled().equals(LabelledFrames.all(video.frames()))
                 && found.distinct() == places.length
