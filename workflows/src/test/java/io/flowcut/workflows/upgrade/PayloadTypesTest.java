@@ -64,6 +64,8 @@ public class PayloadTypesTest {
             "VideoActivities$ChunksMissing.better",
             "VideoActivities$MatchingResult.described",
             "VideoInfo.fixedCamera",
+            "Footage.frameInterval",
+            "Footage.pixelSize",
             // Either an older worker cannot read the proposer's setting, or matching catches up on its stages.
             "VideoActivities$ChunksMissing.stages",
             "VideoActivities$ObjectsFound.stages",
