@@ -38,17 +38,18 @@ KUBECTL = "kubectl -n flowcut"
 KINDS = "all,configmaps,secrets,serviceaccounts,networkpolicies,poddisruptionbudgets"
 LEFT = f"{KUBECTL} get {KINDS} -l 'app.kubernetes.io/instance=flowcut' -o name"
 
-# Two videos, in each of which a box moves across a background.
+# Two videos, in each of which a box moves across a background. The camera pans: a fixed one is labelled in seconds,
+# before a worker can be deleted.
 VIDEOS = """
 import cv2, numpy
 random = numpy.random.default_rng(1)
 def texture(width, height, low, high):
     return cv2.resize(random.integers(low, high, (height // 8, width // 8, 3), numpy.uint8), (width, height))
 for name in ("first", "second"):
-    ground, box = texture(320, 240, 30, 120), texture(80, 64, (20, 120, 200), 255)
+    ground, box = texture(416, 240, 30, 120), texture(80, 64, (20, 120, 200), 255)
     out = cv2.VideoWriter(f"videos/{name}.mp4", cv2.VideoWriter_fourcc(*"mp4v"), 24, (320, 240))
     for index in range(48):
-        frame = ground.copy()
+        frame = ground[:, 2 * index:320 + 2 * index].copy()
         frame[60 + index:124 + index, 20 + 4 * index:100 + 4 * index] = box
         out.write(frame)
     out.release()
