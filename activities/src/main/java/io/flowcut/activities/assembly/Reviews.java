@@ -4,21 +4,31 @@ import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.corrections.Corrections;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** What people said in the reviews of a dataset's labels. It is read from run.json, since older workers would refuse it in a selection. */
 final class Reviews {
+    /** Masks of each deleted track that a dataset has. */
+    private static final int NEGATIVES = 4;
+
     /** By the SHA-256 of a selection's segments and the id of a video. */
     private final Map<List<String>, List<FrameRange>> complete = new HashMap<>();
+
+    /** By the SHA-256 of a video. */
+    private final Map<String, Set<TrackMask>> negatives = new HashMap<>();
 
     private final Map<String, Estimate> estimates = new TreeMap<>();
     private boolean corrected;
@@ -29,7 +39,7 @@ final class Reviews {
             // An annotated dataset may be a single file.
             if (files.isFolder(folder)) {
                 LabelRun.find(files, folder).ifPresent(run -> {
-                    corrected = corrected || CheckedTracks.correctsAny(files, folder, run.videos());
+                    CheckedTracks.forEach(files, folder, run.videos(), this::add);
                     Optional.ofNullable(run.estimate()).ifPresent(one -> estimates.put(selection.labels(), one));
                     run.videos().stream()
                             .filter(video -> !video.complete().isEmpty())
@@ -38,6 +48,27 @@ final class Reviews {
                 });
             }
         }
+    }
+
+    private void add(LabelRun.SourceVideo video, Corrections corrections) {
+        corrected = true;
+        for (List<TrackMask> masks : corrections.deleted()) {
+            int count = Math.min(NEGATIVES, masks.size());
+            for (int i = 0; i < count; i++) {
+                negatives
+                        .computeIfAbsent(video.digest(), any -> new HashSet<>())
+                        .add(masks.get((2 * i + 1) * masks.size() / (2 * count)));
+            }
+        }
+    }
+
+    /** Some masks of each track that people deleted. */
+    List<TrackMask> negatives(DatasetVideo video) {
+        return negatives.getOrDefault(video.video().digest(), Set.of()).stream()
+                .sorted(Comparator.comparingInt(TrackMask::frame)
+                        .thenComparing(mask -> mask.mask().compressed())
+                        .thenComparing(TrackMask::score))
+                .toList();
     }
 
     /** The frames in which no object is missing. */

@@ -177,6 +177,9 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
                     if (!reviews.complete(video).isEmpty()) {
                         line.put("complete", reviews.complete(video));
                     }
+                    if (!reviews.negatives(video).isEmpty()) {
+                        line.put("negatives", reviews.negatives(video));
+                    }
                     out.write(Json.line(line));
                 }
             }

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -119,21 +120,28 @@ public final class CheckedTracks {
                 .map(file -> file.substring(0, file.length() - ENDING.length()));
     }
 
-    /** Whether an output folder has corrections of one of its videos. */
-    public static boolean correctsAny(FileSystem files, Location output, List<SourceVideo> videos) {
-        Set<String> ids = videos.stream().map(SourceVideo::videoId).collect(Collectors.toSet());
-        Set<String> digests = videos.stream().map(SourceVideo::digest).collect(Collectors.toSet());
-        List<FileSystem.Entry> entries = new ArrayList<>();
-        files.list(output.resolve(OutputNames.CHECKED), entries::add);
-        return entries.stream()
-                .anyMatch(entry -> name(entry)
-                        .flatMap(name -> CorrectionFile.read(files, entry.location())
-                                .filter(file -> !file.tracks().isEmpty()
-                                        || !file.removed().isEmpty())
-                                .filter(file -> file.video() == null
-                                        ? ids.contains(name)
-                                        : digests.contains(file.video().digest())))
-                        .isPresent());
+    /**
+     * Hands over the corrections that an output folder has of its videos, without the artifacts of its labels.
+     *
+     * @param consumer gets a video once for each file that corrects it
+     */
+    public static void forEach(
+            FileSystem files,
+            Location output,
+            List<SourceVideo> videos,
+            BiConsumer<SourceVideo, Corrections> consumer) {
+        Map<String, List<SourceVideo>> byId = videos.stream().collect(Collectors.groupingBy(SourceVideo::videoId));
+        Map<String, List<SourceVideo>> byDigest = videos.stream().collect(Collectors.groupingBy(SourceVideo::digest));
+        Map<String, Location> named = new TreeMap<>();
+        files.list(
+                output.resolve(OutputNames.CHECKED),
+                entry -> name(entry).ifPresent(name -> named.put(name, entry.location())));
+        named.forEach((name, place) -> CorrectionFile.read(files, place)
+                .filter(file -> !file.tracks().isEmpty() || !file.removed().isEmpty())
+                .ifPresent(file -> (file.video() == null
+                                ? byId.getOrDefault(name, List.of())
+                                : byDigest.getOrDefault(file.video().digest(), List.of()))
+                        .forEach(video -> consumer.accept(video, file.corrections()))));
     }
 
     private static Location folder(String output) {

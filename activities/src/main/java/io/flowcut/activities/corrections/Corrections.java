@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.NearbyTracks.Near;
 import io.flowcut.activities.objects.Lineage;
+import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -225,6 +227,16 @@ public record Corrections(
     /** What is seen of merged tracks; one that is hidden in all its frames is left out. */
     List<Track> visible(List<Track> merged) {
         return new Occlusion(tracks).process(merged);
+    }
+
+    /** The tracks that people deleted and put nothing in the place of: no checked track shows their object. */
+    public List<List<TrackMask>> deleted() {
+        MasksByFrame<CheckedTrack> checked =
+                new MasksByFrame<>(tracks, one -> one.track().masks());
+        Predicate<TrackMask> shown = mask -> checked.at(mask.frame()).stream()
+                .anyMatch(seen ->
+                        mask.mask().liesMostlyIn(seen.pixels()) || seen.pixels().liesMostlyIn(mask.mask()));
+        return removed.stream().filter(masks -> masks.stream().noneMatch(shown)).toList();
     }
 
     /** Whether all masks lie within a video. */

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -36,15 +37,16 @@ import java.util.stream.Stream;
  */
 record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress progress) {
     MatchingResult process() {
-        List<Proposer> proposers = work.proposers().stream()
+        List<Proposer> all = work.proposers().stream()
                 .filter(proposer -> !proposer.isIdle(work.keys(), host.store()))
                 .toList();
+        Optional<Proposer.Revision> revision = all.get(0).revision(work.keys(), host, progress);
+        List<Proposer> proposers = revision.isPresent() ? all.subList(1, all.size()) : all;
         Plan plan = work.keys().config().plan();
         List<Integer> shots = new Shots(host.store(), work.keys()).starts();
         List<MatchingResult> parts =
                 proposers.stream().map(proposer -> match(proposer, shots)).toList();
-        boolean prompted = proposers.get(0).tracking().prompts();
-        if (parts.size() == 1 && !prompted) {
+        if (all.size() == 1 && !all.get(0).tracking().prompts()) {
             return named(parts.get(0), proposers, false);
         }
         MatchingResult combined = new VideoMatching(host.store())
@@ -53,12 +55,17 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         parts,
                         shots,
                         plan.config().matching(),
-                        plan.proposers() + " " + TrackCombination.VERSION,
-                        (tracks, spill) -> combine(tracks, proposers, plan, spill),
+                        plan.proposers() + " " + TrackCombination.VERSION
+                                + revision.map(Proposer.Revision::identity).orElse(""),
+                        (found, spill) -> {
+                            List<Track> tracks = found.isEmpty() ? List.of() : combine(found, proposers, plan, spill);
+                            return revision.map(one -> one.change().apply(tracks, spill))
+                                    .orElse(tracks);
+                        },
                         progress);
         Set<String> used = new HashSet<>();
         VideoTracks.forEach(host.store(), combined.tracks(), progress, track -> used.add(track.className()));
-        return named(combined, proposers, used.contains(ClassNames.NONE));
+        return named(combined, all, used.contains(ClassNames.NONE));
     }
 
     private MatchingResult match(Proposer proposer, List<Integer> shots) {

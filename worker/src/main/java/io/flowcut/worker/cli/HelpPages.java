@@ -42,10 +42,12 @@ final class HelpPages {
             new Group("Output", "--out --name --preview --register"),
             new Group(
                     "Method (by default, objects are found by their motion and appearance)",
-                    "--count --model --detector --prompts --preset"),
+                    "--count --model --detector --learn-from --prompts --preset"),
             new Group("Classes (by default, every track is an \"object\")", "--classes --examples --clusters"),
             new Group("Part of the video", "--start --end --fps --region --ignore"),
-            new Group("With --prompts", "--add-missing --first-frame --prompts-size --prompts-step --prompts-format"),
+            new Group(
+                    "With --learn-from or --prompts",
+                    "--add-missing --first-frame --prompts-size --prompts-step --prompts-format"),
             new Group("Settings", "--config --set"),
             new Group("On a cluster", "--temporal --again --replace --priority --fairness-key"));
 

@@ -6,6 +6,7 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
+import io.flowcut.worker.run.LearningJob;
 import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.worker.service.EmbeddedService;
 import java.util.List;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Option;
             "Some options need a model, which you download once:",
             "  --detector                     flowcut models add facebook/detr-resnet-50",
             "  --prompts, --preset best       flowcut models add facebook/sam2.1-hiera-tiny",
+            "  --learn-from boxes or points   flowcut models add facebook/sam2.1-hiera-tiny",
             "  --classes without --detector   flowcut models add google/siglip2-base-patch16-224",
             "",
             "Examples:",
@@ -36,6 +38,7 @@ import picocli.CommandLine.Option;
             "  flowcut label gate.mp4 --out out/gate --start 1:30 --end 2:00 --ignore 0,0,320,40 --preview",
             "  flowcut label videos/ --out out/named --classes person,car,dog",
             "  flowcut label videos/ --out out/street --detector detr-resnet-50 --classes person,car",
+            "  flowcut label videos/ --out out/learned --learn-from first-frames/",
             "  flowcut label videos/ --out out/masks --prompts boxes/",
             "  flowcut label frames/ --out out/frames --set instances.movingOnly=true",
             "  flowcut label videos/*.mp4 --out out/all --config settings.yaml --json | tail -1",
@@ -83,6 +86,20 @@ class LabelCommand extends BaseCommand {
                 Stream.concat(videos.settings().stream(), settings().stream()).toList(),
                 storage -> Job.store(storage, out));
 
+        if (loaded.pipeline().plan().labelsGivenFramesAlone() || isGiven("--learn-from")) {
+            if (preview) {
+                throw misused(
+                        "--preview: learning takes as long for a sample; --prompts with --preview shows how your labels are read");
+            }
+            loaded.training().checkSizes();
+            return run(
+                    new LearningJob(job.inputs(), job.name(), out),
+                    loaded,
+                    out,
+                    temporal.services(environment()),
+                    output,
+                    learned -> program().reporter().report(learned, output));
+        }
         if (preview) {
             return preview(new PreviewJob(job), loaded);
         }

@@ -1,17 +1,23 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
+import io.flowcut.worker.run.LearningJob;
 import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.workflows.api.LabelResult.Counts;
+import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -33,6 +39,37 @@ record LabelReporter(Terminal terminal, RunTracking tracking) {
         // Last, for a server may take its time.
         track(finished, storage);
         return exitCode(finished.summary());
+    }
+
+    /** The same for the labels of a model that was learned. Its workflow has told MLflow. */
+    int report(LearningJob.Learned learned, OutputOptions output) {
+        RunSummary summary = learned.summary();
+        SelfTrainResult result = learned.result();
+        String model = Location.of(result.training().model()).toString();
+        if (!output.quiet) {
+            Objects.requireNonNullElse(summary.prompts(), List.<LabelSummary>of())
+                    .forEach(read -> terminal.out().println(read.line()));
+            terminal.printf(
+                    "learned from %s in %s: %s%n",
+                    count(result.labels().counts().masks(), "mask"),
+                    count(result.labels().counts().videos(), "video"),
+                    model);
+            result.warnings().stream()
+                    .filter(warning -> !summary.warnings().contains(warning))
+                    .forEach(warning -> terminal.out().println("warning: " + warning));
+            result.labels().failures().stream()
+                    .filter(failure -> !summary.failures().contains(failure))
+                    .forEach(failure ->
+                            terminal.out().println("not learned from " + failure.videoId() + ": " + failure.message()));
+            print(summary, learned.report());
+            result.runUrl().ifPresent(url -> terminal.out().println("MLflow: " + url));
+        }
+        if (output.json) {
+            Map<String, Object> json = result(summary, learned.report());
+            json.put("model", model);
+            terminal.json(json);
+        }
+        return result.state().equals("done") ? ExitCode.DONE : ExitCode.DONE_WITH_SKIPPED_VIDEOS;
     }
 
     /** The same for a preview, of which MLflow is not told. */

@@ -77,6 +77,9 @@ final class SelfTrainCommand extends BaseCommand {
                 videos.name().orElseGet(JobOutput.of(out)::name),
                 Optional.of(register).filter(model -> !model.isBlank()));
         FlowCutConfig loaded = loadWithModel(config, videos.settings(), storage -> Job.store(storage, out));
+        if (loaded.pipeline().prompts().learn()) {
+            throw misused("--learn-from: flowcut label takes this option, and trains a model too");
+        }
         loaded.training().checkSizes();
         program().tracking().artifactTrouble().ifPresent(this::note);
         return run(job, loaded, out, temporal.services(environment()), output, this::report);

@@ -5,12 +5,16 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.MetricsConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.observability.Observability;
+import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.run.LabelJob;
+import io.flowcut.worker.run.Submissions;
 import io.flowcut.worker.service.RemoteService;
+import io.flowcut.workflows.Markdown;
 import io.temporal.common.Priority;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -93,6 +97,18 @@ final class SubmitCommand extends BaseCommand {
                 Storage storage = new Storage(loaded.storage().shared())) {
             Jobs.Existing existing = again ? Jobs.Existing.RUN_AGAIN : Jobs.Existing.KEEP;
             JobOutput.OtherLabels others = JobOutput.OtherLabels.of(replace);
+            if (loaded.pipeline().plan().labelsGivenFramesAlone() || isGiven("--learn-from")) {
+                Job.Submission<?, ?> learning = Submissions.selfTraining(
+                        loaded, job.inputs(), out, job.name(), Optional.empty(), replace, made -> made);
+                // Its workers find the videos.
+                print(
+                        new LabelJob.Submitted(
+                                learning.id(),
+                                0,
+                                new Jobs(service.client()).submit(learning, storage, order, existing)),
+                        output);
+                return ExitCode.DONE;
+            }
             print(
                     job.submit(
                             service.client(), storage, loaded.pipeline(), output, order, existing, others, this::note),
@@ -112,7 +128,7 @@ final class SubmitCommand extends BaseCommand {
             return;
         }
         String what = switch (job.state()) {
-            case STARTED -> "submitted, " + job.videos() + (job.videos() == 1 ? " video" : " videos");
+            case STARTED -> job.videos() == 0 ? "submitted" : "submitted, " + Markdown.count(job.videos(), "video");
             case RUNNING -> "is running already";
             case DONE -> "is done already (--again runs it again)";
         };

@@ -81,6 +81,14 @@ public final class VideoOptions {
     private Optional<String> prompts = Optional.empty();
 
     @Option(
+            names = "--learn-from",
+            paramLabel = "PATH",
+            description =
+                    "Learn a model of your scene from one or a few labelled frames, in minutes, and label all videos with it."
+                            + " Takes what --prompts takes, or an output folder with corrections.")
+    private Optional<String> learnFrom = Optional.empty();
+
+    @Option(
             names = "--first-frame",
             paramLabel = "0|1",
             description = "Whether the prompts count frames from 0 or from 1, if their files do not say.")
@@ -108,8 +116,8 @@ public final class VideoOptions {
     private Optional<String> promptsStep = Optional.empty();
 
     @Option(
-            names = "--add-missing",
-            description = "Also find the objects that the prompts leave out. --detector does so as well.")
+            names = {"--add-missing", "--partial"},
+            description = "The labels leave objects out: find these too, and do not learn them as background.")
     private boolean addMissing;
 
     @Option(
@@ -141,6 +149,11 @@ public final class VideoOptions {
         clusters.ifPresent(count -> settings.add("classes.clusters=" + count));
         detector.ifPresent(model -> settings.add("detector.model=" + forAllWorkers(notBlank(model, "--detector"))));
         prompts.ifPresent(path -> settings.add("prompts.path=" + notBlank(path, "--prompts")));
+        if (learnFrom.isPresent() && prompts.isPresent()) {
+            throw FlowCutException.config("--learn-from takes the place of --prompts; give one of them");
+        }
+        learnFrom.ifPresent(path ->
+                settings.addAll(List.of("prompts.path=" + notBlank(path, "--learn-from"), "prompts.learn=true")));
         count.ifPresent(number -> settings.add("fixed.count=" + number));
         firstFrame.ifPresent(number -> settings.add("prompts.firstFrame=" + number));
         promptsSize.ifPresent(size -> settings.add("prompts.size=" + size));

@@ -128,6 +128,10 @@ public final class ConfigLoader {
         settings.entrySet()
                 .removeIf(one -> usual.entrySet().contains(one)
                         && withBackbone.entrySet().contains(one));
+        if (config.pipeline().prompts().learn()) {
+            // Learning has another default.
+            settings.putAll(backbone);
+        }
         return settings;
     }
 

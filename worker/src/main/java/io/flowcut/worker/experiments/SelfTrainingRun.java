@@ -119,7 +119,7 @@ public final class SelfTrainingRun {
     }
 
     private void nestFinished(OutputOutbox outbox, SelfTrainStage stage) {
-        try (OutputOutbox own = new OutputOutbox(files, output.resolve(stage.folder()))) {
+        try (OutputOutbox own = new OutputOutbox(files, Location.of(stages.folder(stage)))) {
             own.lastRun(Map.of()).ifPresent(run -> {
                 List<TrackingEvent> events = own.events(run.key());
                 long start = last(RunStarted.class, events).orElseThrow().startMillis();

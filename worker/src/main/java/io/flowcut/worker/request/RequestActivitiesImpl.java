@@ -13,6 +13,7 @@ import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
+import io.flowcut.worker.run.LearningInputs;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.api.AssembleRequest;
@@ -61,6 +62,19 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     /** @param run names the staging folder */
     OpenedLabels open(LabelRequest asked, String run, StepProgress progress) {
+        PipelineConfig config = settings(asked);
+        return labels.open(
+                asked, config, withModel(config), run, knowsAttributes(Activity.getExecutionContext()), progress);
+    }
+
+    /** The same for a model that learns from a few frames. */
+    LearningInputs.Found openToLearn(LabelRequest asked, String run, StepProgress progress) {
+        return new LearningInputs(labels, asked)
+                .open(settings(asked), run, knowsAttributes(Activity.getExecutionContext()), progress);
+    }
+
+    /** Checks that every worker finds the places that a request names. */
+    private static PipelineConfig settings(LabelRequest asked) {
         PipelineConfig config =
                 ConfigLoader.ofRequest(asked.settings(), PipelineConfig.DEFAULT).pipeline();
         asked.inputs().forEach(RequestActivitiesImpl::place);
@@ -73,8 +87,7 @@ final class RequestActivitiesImpl implements RequestActivities {
             place(config.prompts().path());
         }
         place(asked.output());
-        return labels.open(
-                asked, config, withModel(config), run, knowsAttributes(Activity.getExecutionContext()), progress);
+        return config;
     }
 
     /** The same settings with a copy of its version in place of a model of MLflow's registry, and with motion where the detector lacks a class. */

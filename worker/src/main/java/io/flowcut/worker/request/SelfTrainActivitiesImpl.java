@@ -9,9 +9,11 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.SelfTrainingRun;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelComparison;
+import io.flowcut.worker.run.LearningInputs;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.AssembleRequest;
+import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.SelfTrainRequest;
@@ -33,7 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Divides the request of a self-training among its stages, and does what lies between them. */
 final class SelfTrainActivitiesImpl implements SelfTrainActivities {
@@ -63,34 +65,41 @@ final class SelfTrainActivitiesImpl implements SelfTrainActivities {
             config.training().checkSizes();
             Map<String, Object> settings = ConfigLoader.asRequest(config);
             JobOutput output = RequestActivitiesImpl.place(asked.output());
-            Location root = output.place();
+            boolean learns = config.pipeline().prompts().learn();
+            if (learns && config.pipeline().prediction().named()) {
+                throw FlowCutException.config(
+                        "prediction.model: cannot be combined with learning; network.weights names a model to start from");
+            }
+            JobOutput root = learns ? new JobOutput(output.place().resolve(OutputNames.LEARNED)) : output;
             String name = asked.name().orElseGet(output::name);
             String job = WorkflowIds.selfTraining(name, asked.inputs(), output.uri(), settings);
             if (!asked.replace()) {
-                requireFree(root, job);
+                Stream<Location> folders = learns
+                        ? Stream.of(output.place().resolve(OutputNames.MASKS))
+                        : Stream.of(SelfTrainStage.values())
+                                .map(stage -> output.place().resolve(stage.folder()));
+                requireFree(root.place(), folders.toList(), job);
             }
-
-            Map<String, Object> labelling = ConfigLoader.asRequest(FlowCutConfig.DEFAULT.with(config.pipeline()));
-            OpenedLabels first = requests.open(
-                    new LabelRequest(
-                            asked.inputs(),
-                            uri(root, SelfTrainStage.LABEL),
-                            labelling,
-                            Optional.of(name),
-                            /* replace= */ true),
-                    STAGING,
-                    progress);
+            LabelRequest labelling = new LabelRequest(
+                    asked.inputs(),
+                    learns ? output.uri() : uri(root, SelfTrainStage.LABEL),
+                    labelling(config.pipeline()),
+                    Optional.of(name),
+                    /* replace= */ true);
+            Optional<LearningInputs.Found> learning =
+                    learns ? Optional.of(requests.openToLearn(labelling, STAGING, progress)) : Optional.empty();
+            OpenedLabels first = learning.map(LearningInputs.Found::given)
+                    .orElseGet(() -> requests.open(labelling, STAGING, progress));
             labels.discard(first);
             labels.storage()
                     .files()
                     .write(
-                            root.resolve(OutputNames.SELF_TRAINING),
+                            root.place().resolve(OutputNames.SELF_TRAINING),
                             out -> out.write(job.getBytes(StandardCharsets.UTF_8)));
-
             String dataset = uri(root, SelfTrainStage.ASSEMBLE);
             return new Stages(
                     name,
-                    output.uri(),
+                    root.uri(),
                     job,
                     settings,
                     first,
@@ -107,21 +116,27 @@ final class SelfTrainActivitiesImpl implements SelfTrainActivities {
                             asked.registerAs(),
                             first.request().searchAttributes(),
                             Optional.empty()),
-                    prediction(labelling, root));
+                    prediction(learns ? first.request().config() : config.pipeline(), root.place()),
+                    learning.map(LearningInputs.Found::all));
         });
     }
 
-    private static String uri(Location root, SelfTrainStage stage) {
-        return new JobOutput(root.resolve(stage.folder())).uri();
+    private static Map<String, Object> labelling(PipelineConfig config) {
+        Map<String, Object> settings = ConfigLoader.asRequest(FlowCutConfig.DEFAULT.with(config));
+        settings.remove("network.backbone");
+        return settings;
     }
 
-    private void requireFree(Location root, String job) {
+    private static String uri(JobOutput root, SelfTrainStage stage) {
+        return new JobOutput(root.place().resolve(stage.folder())).uri();
+    }
+
+    private void requireFree(Location root, List<Location> folders, String job) {
         FileSystem files = labels.storage().files();
         boolean own = files.read(root.resolve(OutputNames.SELF_TRAINING))
                 .filter(owner -> job.equals(new String(owner, StandardCharsets.UTF_8)))
                 .isPresent();
-        for (SelfTrainStage stage : own ? List.<SelfTrainStage>of() : List.of(SelfTrainStage.values())) {
-            Location folder = root.resolve(stage.folder());
+        for (Location folder : own ? List.<Location>of() : folders) {
             files.list(folder, entry -> {
                 if (!entry.location().name().startsWith(".")) {
                     throw new FlowCutException(
@@ -136,16 +151,19 @@ final class SelfTrainActivitiesImpl implements SelfTrainActivities {
     /** The model is to label these very videos, so it sees all of them where there are few. Only further rounds need a validation. */
     private static Map<String, Object> assembly(FlowCutConfig config, int videos) {
         Map<String, Object> settings = ConfigLoader.asRequest(FlowCutConfig.DEFAULT.with(config.assembly()));
-        if (videos * AssemblyConfig.DEFAULT.valShare() < 1
+        if ((videos * AssemblyConfig.DEFAULT.valShare() < 1
+                        || config.pipeline().prompts().learn())
                 && config.training().rounds().count() <= RoundsConfig.DEFAULT.count()) {
             settings.putIfAbsent("assembly.valShare", 0);
         }
         return settings;
     }
 
-    private static PipelineConfig prediction(Map<String, Object> labelling, Location root) {
-        Map<String, Object> settings = new TreeMap<>(labelling);
-        settings.keySet().removeIf(key -> !INHERITED.contains(key.substring(0, key.indexOf('.'))));
+    private static PipelineConfig prediction(PipelineConfig first, Location root) {
+        Map<String, Object> settings = labelling(first);
+        settings.keySet()
+                .removeIf(key -> !INHERITED.contains(key.substring(0, key.indexOf('.')))
+                        && !(first.prompts().learn() && key.startsWith("prompts.")));
         settings.put(
                 "prediction.model",
                 root.resolve(SelfTrainStage.TRAIN.folder()).resolve("model").toString());
@@ -153,15 +171,22 @@ final class SelfTrainActivitiesImpl implements SelfTrainActivities {
     }
 
     @Override
+    public TrainingRequest openLearning(Stages stages, AssembleResult dataset) {
+        return ActivityBoundary.call(progress -> new WarmStart(labels.storage().files(), Location.of(stages.output()))
+                .process(stages.training(), dataset.digest()));
+    }
+
+    @Override
     public OpenedLabels openPrediction(Stages stages) {
         return ActivityBoundary.call(progress -> {
             LabelRequest asked = new LabelRequest(
                     List.of(stages.labels().output()),
-                    uri(Location.of(stages.output()), SelfTrainStage.PREDICT),
+                    stages.folder(SelfTrainStage.PREDICT),
                     Map.of(),
-                    Optional.of(stages.name() + "-predicted"),
+                    Optional.of(stages.name() + (stages.learning().isPresent() ? "" : "-predicted")),
                     /* replace= */ true);
-            OpenedLabels opened = labels.openAgain(stages.labels().request(), asked, stages.prediction(), STAGING);
+            OpenedLabels opened = labels.openAgain(
+                    stages.learning().orElse(stages.labels()).request(), asked, stages.prediction(), STAGING);
             labels.discard(opened);
             return opened;
         });

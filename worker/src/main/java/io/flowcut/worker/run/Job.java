@@ -71,6 +71,11 @@ public final class Job {
     public interface Kind<T> {
         /** Checks what the job needs, and says what the service is asked to do. */
         Submission<?, T> submission(Opened job);
+
+        /** The folder that it works in and locks, given the output folder. */
+        default String folder(String out) {
+            return out;
+        }
     }
 
     /**
@@ -150,7 +155,7 @@ public final class Job {
         Instant started = Instant.now();
         LocalProgress local = new LocalProgress(listener::note);
         AtomicReference<@Nullable String> diskFull = new AtomicReference<>();
-        try (RunFolder folder = RunFolder.open(out, config.storage())) {
+        try (RunFolder folder = RunFolder.open(kind.folder(out), config.storage())) {
             listener.opened(folder.own());
             // They load while the service starts.
             NativeLibraries.begin();

@@ -29,9 +29,11 @@ import io.temporal.common.Priority;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Labels videos, by the method or by a trained model.
@@ -96,14 +98,17 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Lab
             Consumer<String> notes,
             Consumer<DatasetRequest> check) {
         Location folder = Location.of(RunManifest.published(output));
-        KnownVideos known =
-                KnownVideos.read(storage.files(), folder).orElseGet(() -> new StoredLabels(storage).videos(folder));
+        KnownVideos known = known(storage, folder);
         Found found = find(storage, config, known, progress, notes);
         DatasetRequest request = request(storage, found.videos(), config, output, attributes);
         check.accept(request);
         known.write(storage.files(), folder);
         found.keepSummaries(storage.files(), folder);
         return request;
+    }
+
+    static KnownVideos known(Storage storage, Location folder) {
+        return KnownVideos.read(storage.files(), folder).orElseGet(() -> new StoredLabels(storage).videos(folder));
     }
 
     /**
@@ -122,8 +127,21 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Lab
 
     Found find(
             Storage storage, PipelineConfig config, KnownVideos known, StepProgress progress, Consumer<String> notes) {
+        return find(storage, config, known, progress, notes, videos -> List.of());
+    }
+
+    /** @param further is given the videos of the inputs, and names others that prompts may be for; they come last */
+    Found find(
+            Storage storage,
+            PipelineConfig config,
+            KnownVideos known,
+            StepProgress progress,
+            Consumer<String> notes,
+            UnaryOperator<List<VideoSource>> further) {
         InputResolver resolver = new InputResolver(storage, config.footage());
-        List<VideoSource> videos = resolver.resolve(inputs, known, progress.counting("videos found", 0)::finished);
+        List<VideoSource> videos =
+                new ArrayList<>(resolver.resolve(inputs, known, progress.counting("videos found", 0)::finished));
+        videos.addAll(further.apply(videos));
         if (!config.prompts().given() && resolver.prompts().isEmpty()) {
             return new Found(videos, List.of());
         }

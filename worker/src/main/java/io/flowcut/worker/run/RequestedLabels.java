@@ -59,7 +59,7 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
     }
 
     /**
-     * Says what a model is to label: the videos of other labels, with their ids, ranges and regions, and without their prompts.
+     * Says what a model is to label: the videos of other labels, with their ids, ranges and regions, and without their prompts unless it has learned from these.
      *
      * @param run as for {@link #open}
      */
@@ -68,13 +68,23 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
         LabelJob.forEachVideo(
                 storage,
                 first,
-                video -> videos.add(new VideoSource(
-                        video.videoId(), video.uri(), video.frameList(), video.choice(), Optional.empty())));
+                video -> videos.add(
+                        pipeline.prompts().learn()
+                                ? video
+                                : new VideoSource(
+                                        video.videoId(),
+                                        video.uri(),
+                                        video.frameList(),
+                                        video.choice(),
+                                        Optional.empty())));
+        return open(videos, asked, pipeline, run, first.searchAttributes());
+    }
+
+    /** For videos that were found. */
+    OpenedLabels open(
+            List<VideoSource> videos, LabelRequest asked, PipelineConfig pipeline, String run, boolean attributes) {
         return open(
-                asked,
-                pipeline,
-                run,
-                (job, staging) -> job.request(storage, videos, pipeline, staging, first.searchAttributes()));
+                asked, pipeline, run, (job, staging) -> job.request(storage, videos, pipeline, staging, attributes));
     }
 
     /** @param request is given the job and its staging folder */
@@ -108,7 +118,7 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
             JobOutput.of(labels.opened().output())
                     .claim(storage.files(), labels.opened().job());
             staging.publish(labels.result());
-            if (config.storage().uri().isBlank()) {
+            if (config.storage().uri().isBlank() && !request.config().prompts().learn()) {
                 // Only the worker inside flowcut self-train gets a request without a shared store.
                 storage.files().write(Location.of(folder.uri()).resolve(OutputNames.STORE_ABOVE), out -> {});
             }

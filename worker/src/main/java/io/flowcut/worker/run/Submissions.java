@@ -103,15 +103,27 @@ public final class Submissions {
     public static Job.Kind<SelfTrainResult> selfTraining(List<String> inputs, String name, Optional<String> model) {
         return job -> {
             job.checkedPipeline();
-            Map<String, Object> settings = forAllWorkers(job.config());
-            List<String> places = inputs.stream().map(Submissions::absolute).toList();
-            String out = JobOutput.of(job.output()).uri();
-            SelfTrainRequest request =
-                    new SelfTrainRequest(places, out, settings, Optional.of(name), model, /* replace= */ true);
-            String id = WorkflowIds.selfTraining(name, places, out, settings);
-            WorkflowOptions shown = shown("Self-train", name, output(out), Map.of("dataset", name));
-            return new Job.Submission<>(SelfTrain.class, id, request, shown, SelfTrainResult.class, made -> made);
+            return selfTraining(job.config(), inputs, job.output(), name, model, /* replace= */ true, made -> made);
         };
+    }
+
+    /** @param replace whether the outputs of another request may be written over */
+    public static <T> Job.Submission<SelfTrainResult, T> selfTraining(
+            FlowCutConfig config,
+            List<String> inputs,
+            String output,
+            String name,
+            Optional<String> model,
+            boolean replace,
+            Function<SelfTrainResult, T> finish) {
+        Map<String, Object> settings = forAllWorkers(config);
+        List<String> places = inputs.stream().map(Submissions::absolute).toList();
+        String out = new JobOutput(RunFolder.root(output)).uri();
+        SelfTrainRequest request = new SelfTrainRequest(places, out, settings, Optional.of(name), model, replace);
+        String id = WorkflowIds.selfTraining(name, places, out, settings);
+        String action = config.pipeline().prompts().learn() ? "Learn and label" : "Self-train";
+        WorkflowOptions shown = shown(action, name, output(out), Map.of("dataset", name));
+        return new Job.Submission<>(SelfTrain.class, id, request, shown, SelfTrainResult.class, finish);
     }
 
     /** The settings of a request, which names places as every worker finds them. */

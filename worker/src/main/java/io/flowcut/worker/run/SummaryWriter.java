@@ -15,11 +15,13 @@ import io.flowcut.activities.corrections.CompleteFrames;
 import io.flowcut.activities.corrections.Sample;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.propose.prompts.GivenProposer;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.worker.config.ConfigSchema;
@@ -33,6 +35,7 @@ import io.flowcut.worker.report.RunSummary.Step;
 import io.flowcut.worker.report.RunSummary.Video;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -150,9 +153,18 @@ final class SummaryWriter {
                         .map(video -> video(
                                 video,
                                 Coverage.of(video.info(), store).ignored(),
-                                waiting.complete(video.info().digest(), complete.of(video.info()))))
+                                waiting.complete(
+                                        video.info().digest(),
+                                        FrameRanges.with(complete.of(video.info()), givenCompletely(video.info())))))
                         .iterator(),
                 new ConfigSchema().sections(config));
+    }
+
+    private List<FrameRange> givenCompletely(VideoInfo video) {
+        PipelineConfig pipeline = config.pipeline();
+        return pipeline.plan().labelsGivenFramesAlone() && !pipeline.prompts().addMissing()
+                ? GivenProposer.completeFrames(video, storage.artifacts(), outputs.progress())
+                : List.of();
     }
 
     /** None where an earlier release has read them. */
@@ -182,7 +194,9 @@ final class SummaryWriter {
     private List<String> warnings(DatasetResult result, Iterable<VideoResult> labelled) {
         List<String> warnings = new ArrayList<>(result.warnings());
         // Fewer masks than that cannot be in half of the frames. Idle frames are expected to have none.
-        if (2 * result.masks() < result.frames() && 2 * result.masks() < result.frames() - idleFrames(labelled)) {
+        if (!config.pipeline().plan().labelsGivenFramesAlone()
+                && 2 * result.masks() < result.frames()
+                && 2 * result.masks() < result.frames() - idleFrames(labelled)) {
             warnings.add("most frames have no mask (" + result.masks() + " masks in " + result.frames() + " frames); "
                     + likelyCause(result));
         }
@@ -199,7 +213,7 @@ final class SummaryWriter {
         if (result.classes().filter(classes -> classes.leftOut() > 0).isPresent()) {
             return "tracks that are none of the classes were left out, which classes.keepUnnamed=true keeps";
         }
-        if (config.pipeline().prompts().given()) {
+        if (config.pipeline().prompts().given() && !config.pipeline().prompts().learn()) {
             return "the prompts have few objects, or SAM lost them";
         }
         if (config.pipeline().detector().named()) {

@@ -70,6 +70,7 @@ public record NetworkConfig(
         implements Strict {
     public static final String DINOV2 = "dinov2";
 
+    public static final String SCENE = "scene";
     public static final String PRETRAINED = "pretrained";
 
     public static final NetworkConfig DEFAULT =

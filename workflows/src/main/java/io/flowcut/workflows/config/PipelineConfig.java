@@ -59,6 +59,10 @@ public record PipelineConfig(
         detector = detector == null ? DetectorConfig.DEFAULT : detector;
         prompts = prompts == null ? PromptsConfig.DEFAULT : prompts;
         fixed = fixed == null ? FixedConfig.DEFAULT : fixed;
+        if (prompts.learn() && (detector.named() || features.byNetwork() || fixed.forced())) {
+            throw FlowCutException.config(
+                    "prompts.learn: --learn-from cannot be combined with a detector, --count, fixed.camera=always or a network for features");
+        }
         if (fixed.forced()
                 && (prediction.named()
                         || features.byNetwork()

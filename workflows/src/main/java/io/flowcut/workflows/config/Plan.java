@@ -56,6 +56,9 @@ public record Plan(PipelineConfig config) {
     /** Those that find objects, the strongest first. A weaker one adds only what the stronger ones lack. */
     public List<Proposer> proposers() {
         PromptsConfig prompts = config.prompts();
+        if (labelsGivenFramesAlone()) {
+            return List.of(Proposer.PROMPTS);
+        }
         Proposer own = config.prediction().named()
                 ? Proposer.MODEL
                 : config.features().byNetwork()
@@ -74,6 +77,11 @@ public record Plan(PipelineConfig config) {
         return all;
     }
 
+    /** Whether it makes the labels that a model is to learn from. */
+    public boolean labelsGivenFramesAlone() {
+        return config.prompts().learn() && !config.prediction().named();
+    }
+
     public boolean has(Proposer proposer) {
         return proposers().contains(proposer);
     }
@@ -81,6 +89,10 @@ public record Plan(PipelineConfig config) {
     /** Whether one of FlowCut's own methods finds objects, which gives masks in every frame. */
     public boolean hasOwnMethod() {
         return has(Proposer.MOTION) || has(Proposer.CUTS) || has(Proposer.MODEL) || has(Proposer.FIXED);
+    }
+
+    private boolean followsPrompts() {
+        return has(Proposer.PROMPTS) && !config.prompts().learn();
     }
 
     private Stream<Step> stepsOfProposers() {
@@ -110,7 +122,7 @@ public record Plan(PipelineConfig config) {
 
     /** Without flow, a video is one shot and takes no pass over its chunks. */
     public boolean needsFlow() {
-        return !proposers().equals(List.of(Proposer.FIXED));
+        return !proposers().equals(List.of(Proposer.FIXED)) && !labelsGivenFramesAlone();
     }
 
     /** Whether the list of classes chooses among a detector's. Examples and clusters name its tracks like any others. */
@@ -144,7 +156,7 @@ public record Plan(PipelineConfig config) {
                 .filter(step -> switch (step) {
                     case PROBE, OBJECTS, MATCHING -> true;
                     case FLOW, TOKENS, CRF -> needsFlow();
-                    case PROMPTS -> has(Proposer.PROMPTS);
+                    case PROMPTS -> followsPrompts();
                     case EMBEDDINGS, CLASSES -> namesTracks();
                     default -> stepsOfProposers().anyMatch(step::equals);
                 })
@@ -170,7 +182,7 @@ public record Plan(PipelineConfig config) {
             case PROBE, OBJECTS, MATCHING, CLASSES -> false;
             case FLOW, TOKENS -> config.flow().byNetwork() || has(Proposer.CUTS);
             case FEATURES, NCUT, PREDICT, DETECT, PROMPTS -> true;
-            case CRF -> config.outline().byNetwork() || has(Proposer.DETECTOR) || has(Proposer.PROMPTS);
+            case CRF -> config.outline().byNetwork() || has(Proposer.DETECTOR) || followsPrompts();
             case EMBEDDINGS -> config.classes().byText();
         };
         return gpu ? TaskQueues.GPU : TaskQueues.CPU;

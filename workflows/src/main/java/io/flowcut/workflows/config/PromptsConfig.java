@@ -30,7 +30,7 @@ public record PromptsConfig(
                 form = Settings.Form.SIZE_OR_EMPTY)
         String size,
 
-        @Setting("whether objects that the labels leave out are found and added")
+        @Setting("whether the labels leave objects out, which are then found and added")
         boolean addMissing,
 
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Labels> labels,
@@ -47,7 +47,12 @@ public record PromptsConfig(
                 min = 0,
                 max = 1_000_000)
         @Added
-        double step)
+        double step,
+
+        @Setting(
+                "whether a model learns from the labels and finds the objects of all other frames, where SAM would follow them (docs/learning.md)")
+        @Added
+        boolean learn)
         implements Strict {
     public static final PromptsConfig DEFAULT = new PromptsConfig("", "auto", "", false, Optional.empty());
 
@@ -57,7 +62,7 @@ public record PromptsConfig(
     }
 
     public PromptsConfig(String path, String firstFrame, String size, boolean addMissing, Optional<Labels> labels) {
-        this(path, firstFrame, size, addMissing, labels, "", 0);
+        this(path, firstFrame, size, addMissing, labels, "", 0, /* learn= */ false);
     }
 
     /**
@@ -65,8 +70,18 @@ public record PromptsConfig(
      *
      * @param file names them in messages
      * @param named whether they have classes
+     * @param exact whether they are learned from, and all are masks, so that they need no SAM
      */
-    public record Labels(String file, ArtifactRef stored, boolean named) implements Strict {}
+    public record Labels(
+            String file,
+            ArtifactRef stored,
+            boolean named,
+            @Added boolean exact) implements Strict {
+
+        public Labels(String file, ArtifactRef stored, boolean named) {
+            this(file, stored, named, /* exact= */ false);
+        }
+    }
 
     public boolean given() {
         return !path.isEmpty() || labels.isPresent();
@@ -74,6 +89,8 @@ public record PromptsConfig(
 
     /** For a video with these labels; one without any is labelled as if there were no prompts. */
     public PromptsConfig of(Optional<Labels> own) {
-        return own.isEmpty() ? DEFAULT : new PromptsConfig("", firstFrame, size, addMissing, own);
+        return own.isEmpty() && !learn
+                ? DEFAULT
+                : new PromptsConfig("", firstFrame, size, addMissing, own, "", 0, learn);
     }
 }

@@ -2,12 +2,14 @@ package io.flowcut.workflows.request;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.api.AssembleRequest;
+import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.training.TrackingActivities;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
 import io.temporal.activity.ActivityMethod;
 import java.util.Map;
@@ -24,6 +26,7 @@ public interface SelfTrainActivities {
      * @param job id by which that folder and the MLflow run are known as those of this request
      * @param settings those that differ from the defaults
      * @param prediction the settings with which the model labels the videos
+     * @param learning where the model learns from a few frames: the videos that it labels, and the folder for that. The first labels are then those frames
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Stages(
@@ -34,7 +37,25 @@ public interface SelfTrainActivities {
             OpenedLabels labels,
             AssembleRequest assembly,
             TrainingRequest training,
-            PipelineConfig prediction) {}
+            PipelineConfig prediction,
+            @Added Optional<OpenedLabels> learning) {
+
+        public Stages {
+            learning = learning == null ? Optional.empty() : learning;
+        }
+
+        /** The URI of the output folder of a stage. */
+        public String folder(SelfTrainStage stage) {
+            return switch (stage) {
+                case LABEL -> labels.output();
+                case ASSEMBLE -> assembly.output();
+                case TRAIN -> training.output();
+                case PREDICT ->
+                    learning.map(OpenedLabels::output)
+                            .orElse(output + (output.endsWith("/") ? "" : "/") + stage.folder() + "/");
+            };
+        }
+    }
 
     /**
      * How far a self-training is.
@@ -54,7 +75,11 @@ public interface SelfTrainActivities {
     @ActivityMethod
     Stages openSelfTraining(Object request);
 
-    /** Says what the model is to label: the videos of the first stage, without their prompts. */
+    /** The training of a model that learns from a few frames. Where these have changed since an earlier model learned, it starts from that. */
+    @ActivityMethod
+    TrainingRequest openLearning(Stages stages, AssembleResult dataset);
+
+    /** Says what the model is to label. */
     @ActivityMethod
     OpenedLabels openPrediction(Stages stages);
 

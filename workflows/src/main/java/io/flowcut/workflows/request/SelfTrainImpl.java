@@ -17,6 +17,7 @@ import io.flowcut.workflows.request.SelfTrainActivities.Stages;
 import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
 import io.flowcut.workflows.training.TrackingActivities;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
+import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.api.enums.v1.WorkflowIdReusePolicy;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.ApplicationFailure;
@@ -73,16 +74,18 @@ public final class SelfTrainImpl implements RequestWorkflows.SelfTrain {
     private SelfTrainResult run(Object request, Stages stages) {
         LabelResult labels = child(stages, SelfTrainStage.LABEL, LabelResult.class, request, stages.labels());
         AssembleResult dataset = child(stages, SelfTrainStage.ASSEMBLE, AssembleResult.class, stages.assembly());
-        TrainResult training = child(stages, SelfTrainStage.TRAIN, TrainResult.class, request, stages.training());
+        boolean learns = stages.learning().isPresent();
+        TrainingRequest opened = learns
+                ? activities.to("Look for the model of an earlier round").openLearning(stages, dataset)
+                : stages.training();
+        TrainResult training = child(stages, SelfTrainStage.TRAIN, TrainResult.class, request, opened);
         OpenedLabels again = activities.to("List the videos for the model").openPrediction(stages);
         LabelResult predicted = child(stages, SelfTrainStage.PREDICT, LabelResult.class, request, again);
 
-        status.stage("compare");
-        status.awaitRunning();
-        Comparison comparison =
-                activities.to("Compare the model's labels with the first ones").compareLabels(stages);
+        // A few frames say nothing of what the model has added.
+        Optional<Comparison> comparison = learns ? Optional.empty() : Optional.of(compare(stages));
         Tracked tracked = track(new StagesReached(
-                stages, finished, Optional.of(comparison.total()), TrackingActivities.Stage.FINISHED, ""));
+                stages, finished, comparison.map(Comparison::total), TrackingActivities.Stage.FINISHED, ""));
         List<String> warnings = Stream.of(
                         labels.warnings(),
                         dataset.warnings(),
@@ -93,7 +96,21 @@ public final class SelfTrainImpl implements RequestWorkflows.SelfTrain {
                 .distinct()
                 .toList();
         String state = labels.counts().skippedVideos() > 0 ? labels.state() : predicted.state();
-        return new SelfTrainResult(state, labels, dataset, training, predicted, comparison, tracked.runUrl(), warnings);
+        return new SelfTrainResult(
+                state,
+                labels,
+                dataset,
+                training,
+                predicted,
+                comparison.orElse(new Comparison(Comparison.Counts.NONE, List.of(), "")),
+                tracked.runUrl(),
+                warnings);
+    }
+
+    private Comparison compare(Stages stages) {
+        status.stage("compare");
+        status.awaitRunning();
+        return activities.to("Compare the model's labels with the first ones").compareLabels(stages);
     }
 
     private <R> R child(Stages stages, SelfTrainStage stage, Class<R> type, Object... arguments) {

@@ -93,7 +93,13 @@ class SelfTrainWorkflowTest {
                             Optional.empty(),
                             false,
                             Optional.empty()),
-                    PipelineConfig.DEFAULT);
+                    PipelineConfig.DEFAULT,
+                    Optional.empty());
+        }
+
+        @Override
+        public TrainingRequest openLearning(Stages opened, AssembleResult dataset) {
+            throw new AssertionError("only a job that learns from a few frames looks for an earlier model");
         }
 
         @Override

@@ -69,6 +69,8 @@ public class PayloadTypesTest {
             // Either an older worker cannot read the proposer's setting, or matching catches up on its stages.
             "VideoActivities$ChunksMissing.stages",
             "VideoActivities$ObjectsFound.stages",
+            // Only set beside prompts.learn, which an older worker cannot read.
+            "SelfTrainActivities$Stages.learning",
             // Only set for a video with prompts, whose request an older worker cannot read.
             "VideoActivities$ObjectsFound.promptsToFollow");
 

@@ -17,6 +17,9 @@ public final class OutputNames {
     /** What the model of a self-training added and dropped. */
     public static final String COMPARISON = "comparison.json";
 
+    /** The dataset and the training of a model that was learned from a few frames. */
+    public static final String LEARNED = "learned";
+
     /** The program's own folder. */
     public static final String OWN = ".flowcut";
 
@@ -54,6 +57,12 @@ public final class OutputNames {
 
     /** There when the folder is a stage of a self-training, and its artifacts lie in the store of the folder above. */
     public static final String STORE_ABOVE = OWN + "/store-above";
+
+    /** The labels that the model was learned from, as an output of their own. */
+    public static final String GIVEN = OWN + "/given";
+
+    /** The corrections that were taken from another output, as they were then. */
+    public static final String ADOPTED = OWN + "/adopted";
 
     private OutputNames() {}
 }

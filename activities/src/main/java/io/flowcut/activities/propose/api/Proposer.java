@@ -15,6 +15,7 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * A way to find objects, with the settings of one run. It declares its work, and the package {@code label} runs it. Its last stage stores the objects
@@ -104,6 +105,18 @@ public interface Proposer {
     default List<Track> withGivenMasks(
             List<Track> tracks, VideoInfo video, ArtifactStore store, MaskSpill spill, StepProgress progress) {
         return tracks;
+    }
+
+    /**
+     * A change to the finished tracks of the other proposers.
+     *
+     * @param identity tells apart whatever changes them differently
+     */
+    record Revision(String identity, BiFunction<List<Track>, MaskSpill, List<Track>> change) {}
+
+    /** Present where its objects are not tracked, but revise the tracks of the others. */
+    default Optional<Revision> revision(VideoKeys keys, Host host, StepProgress progress) {
+        return Optional.empty();
     }
 
     /** What it stores of a video, as its segmenter takes it. */

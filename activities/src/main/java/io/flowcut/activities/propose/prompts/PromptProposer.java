@@ -28,6 +28,9 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         ModelRuntime runtime = networks.runtime();
+        if (config.prompts().learn() && config.plan().has(Plan.Proposer.PROMPTS)) {
+            return Optional.of(GivenProposer.of(config, runtime));
+        }
         return config.plan().has(Plan.Proposer.PROMPTS)
                 ? Optional.of(new PromptProposer(config, runtime, KeyFrameSegmenter.ofBoxes(config.outline(), runtime)))
                 : Optional.empty();

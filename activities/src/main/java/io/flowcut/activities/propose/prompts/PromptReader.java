@@ -15,6 +15,7 @@ import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.formats.labels.ReadOptions;
 import io.flowcut.activities.formats.labels.Shape;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.PromptsConfig;
@@ -22,6 +23,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -120,8 +122,9 @@ public final class PromptReader {
             places.forEach(video -> stored.put(video, ofVideo));
         });
         // Its probe skips a video without labels, and says why.
-        Optional<PromptsConfig.Labels> none = config.plan().proposers().equals(List.of(Plan.Proposer.PROMPTS))
-                        || !config.prompts().given()
+        Optional<PromptsConfig.Labels> none = !config.prompts().learn()
+                        && (config.plan().proposers().equals(List.of(Plan.Proposer.PROMPTS))
+                                || !config.prompts().given())
                 ? Optional.of(
                         store(place, labels, new VideoLabels(spill), classes, Optional.empty(), labels.firstFrame()))
                 : Optional.empty();
@@ -222,6 +225,7 @@ public final class PromptReader {
         ArtifactStore store = storage.artifacts();
         StepProgress written = progress.tally("labels stored");
         Set<Label.Image> labelled = new HashSet<>();
+        Set<Shape.Kind> kinds = EnumSet.noneOf(Shape.Kind.class);
         try (JsonLines lines = new JsonLines(store)) {
             given.labels().forEach(label -> {
                 Label.Image named = label.image();
@@ -243,6 +247,7 @@ public final class PromptReader {
                 }
                 if (kept.shape().showsObject()) {
                     labelled.add(image);
+                    kinds.add(kept.shape().kind());
                 }
                 written.finished(0);
             });
@@ -263,10 +268,15 @@ public final class PromptReader {
                     usualFirstFrame.orElse(-1),
                     prompts.size(),
                     labels.marksOutside());
+            // A mask of a frame that --fps leaves out is only a box for the nearest one.
+            boolean exact = prompts.learn()
+                    && config.footage().fps() == FootageConfig.DEFAULT.fps()
+                    && Set.of(Shape.Kind.MASK, Shape.Kind.POLYGONS).containsAll(kinds);
             return new PromptsConfig.Labels(
                     place.name(),
                     StoredJson.write(store, stored),
-                    !given.classes().isEmpty());
+                    !given.classes().isEmpty(),
+                    exact);
         }
     }
 }

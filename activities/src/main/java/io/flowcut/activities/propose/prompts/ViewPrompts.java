@@ -68,6 +68,12 @@ final class ViewPrompts {
         return frames.navigableKeySet();
     }
 
+    /** The frame of the whole video that a frame with labels shows. */
+    int wholeFrame(int frame) {
+        int whole = Objects.requireNonNull(frames.get(frame));
+        return view.labelled().contains(whole) ? whole : view.place(frame);
+    }
+
     boolean isComplete() {
         return prompts.isComplete();
     }

@@ -13,6 +13,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.input.MovedVideos;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -176,6 +177,7 @@ public final class AssembledDataset implements AutoCloseable {
      * @param split {@code train} or {@code val}
      * @param ignored the pixels that were not looked at, and are no background; null where there are none
      * @param annotated whether all its labels come from an annotated dataset
+     * @param negatives masks of tracks that people deleted, by frame
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record DatasetVideo(
@@ -190,14 +192,21 @@ public final class AssembledDataset implements AutoCloseable {
             @JsonProperty(required = true) int height,
             @Nullable Rle ignored,
             boolean annotated,
-            @Nullable List<FrameRange> complete) {
+            @Nullable List<FrameRange> complete,
+            List<TrackMask> negatives) {
+
+        public DatasetVideo {
+            // JSON has them only where there are some.
+            negatives = negatives == null ? List.of() : negatives;
+        }
         /** Whether a person says that no object is missing in some frames. */
         boolean isComplete(List<Integer> indices) {
             return complete != null && indices.stream().allMatch(frame -> FrameRanges.contain(complete, frame));
         }
 
         private DatasetVideo at(String place) {
-            return new DatasetVideo(name, place, split, digest, frames, width, height, ignored, annotated, complete);
+            return new DatasetVideo(
+                    name, place, split, digest, frames, width, height, ignored, annotated, complete, negatives);
         }
     }
 }

@@ -78,7 +78,14 @@ final class Prompted implements AutoCloseable {
     VideoSource read(String path, String format, double step, List<String> classes, VideoSource video) {
         return read(
                         new PromptsConfig(
-                                folder.resolve(path).toString(), "auto", "", false, Optional.empty(), format, step),
+                                folder.resolve(path).toString(),
+                                "auto",
+                                "",
+                                false,
+                                Optional.empty(),
+                                format,
+                                step,
+                                false),
                         classes,
                         video)
                 .get(0);

@@ -1,0 +1,216 @@
+package io.flowcut.activities.track;
+
+import io.flowcut.activities.objects.Lineage;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.MasksByFrame.Seen;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.objects.TrackSheet;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Continues the masks that a person gave in a few frames by the tracks of a model. A track that shows a given object in its frame is anchored there, and
+ * takes that object's number and class. One that is anchored to two objects has switched between them, and is cut where it met the other track. The given
+ * masks stay exact.
+ */
+public final class IdentityAnchors {
+
+    /** To be raised whenever the same tracks give others. */
+    public static final int VERSION = 1;
+
+    /** The IoU from which a mask of the model shows a given object. Masks of small objects agree badly. */
+    private static final double SAME = 0.2;
+
+    /** Only a track whose masks all come from a person has the score 1. */
+    private static final double BEST_SCORE = 0.99;
+
+    private final List<Track> given;
+    private final List<Track> found;
+    private final IntPredicate identified;
+    private final MasksByFrame<Track> givenMasks;
+    private final MasksByFrame<Track> foundMasks;
+
+    /** For each track of the model, the given objects that it shows, by frame. */
+    private final List<NavigableMap<Integer, Track>> anchors = new ArrayList<>();
+
+    /** For each track of the model, the given object that it is from a frame on. */
+    private final List<NavigableMap<Integer, Track>> owners = new ArrayList<>();
+
+    /** By their numbers, the given objects without an identity that turn out to be another one. */
+    private final Map<Integer, Track> aliases = new HashMap<>();
+
+    private final Map<Integer, Integer> numbers = new HashMap<>();
+    private int lastNumber;
+
+    private record Pair(Seen<Track> given, Seen<Track> found, double iou) {}
+
+    /** @param identified whether the number of a given track is an identity, and does not only tell it from the others of its frame */
+    public IdentityAnchors(List<Track> given, List<Track> found, IntPredicate identified) {
+        this.given = given;
+        this.found = found;
+        this.identified = identified;
+        givenMasks = new MasksByFrame<>(given, Track::masks);
+        foundMasks = new MasksByFrame<>(found, Track::masks);
+        lastNumber = all().mapToInt(Track::id).max().orElse(0);
+    }
+
+    /** Called once. */
+    public List<Track> process(MaskSpill spill, Runnable alive) {
+        int frames = all().mapToInt(track -> track.span().end()).max().orElse(0);
+        found.forEach(track -> anchors.add(new TreeMap<>()));
+        for (int frame = 0; frame < frames; frame++) {
+            anchor(frame);
+            alive.run();
+        }
+        anchors.forEach(this::joinAnonymous);
+        IntStream.range(0, found.size()).forEach(index -> owners.add(owners(index)));
+        Set<Integer> taken = new HashSet<>(given.stream().map(Track::id).toList());
+        found.stream().map(Track::id).filter(id -> !taken.contains(id)).forEach(id -> numbers.put(id, id));
+
+        TrackSheet sheet = new TrackSheet(spill);
+        Set<Integer> continued = new HashSet<>();
+        for (int frame = 0; frame < frames; frame++) {
+            write(frame, sheet, continued);
+            alive.run();
+        }
+        List<Track> tracks = sheet.tracks().stream()
+                .map(track ->
+                        continued.contains(track.id()) ? track.scored(Math.min(track.score(), BEST_SCORE)) : track)
+                .toList();
+        return Lineage.carry(tracks, List.of(given, found));
+    }
+
+    private Stream<Track> all() {
+        return Stream.concat(given.stream(), found.stream());
+    }
+
+    private void anchor(int frame) {
+        List<Pair> pairs = new ArrayList<>();
+        for (Seen<Track> one : givenMasks.at(frame)) {
+            foundMasks
+                    .at(frame)
+                    .forEach(
+                            other -> pairs.add(new Pair(one, other, one.pixels().iou(other.pixels()))));
+        }
+        pairs.removeIf(pair -> pair.iou() < SAME);
+        pairs.sort(Comparator.comparingDouble(Pair::iou).reversed());
+        Set<Integer> shown = new HashSet<>();
+        for (Pair pair : pairs) {
+            NavigableMap<Integer, Track> own = anchors.get(pair.found().index());
+            if (!own.containsKey(frame) && shown.add(pair.given().index())) {
+                own.put(frame, pair.given().track());
+            }
+        }
+    }
+
+    /** An object without an identity is the one that its track showed before, or else the first that has an identity. */
+    private void joinAnonymous(NavigableMap<Integer, Track> own) {
+        Optional<Track> before = own.values().stream()
+                .filter(track -> identified.test(track.id()))
+                .findFirst();
+        for (Map.Entry<Integer, Track> anchor : own.entrySet()) {
+            Track object = anchor.getValue();
+            Track same = identified.test(object.id()) ? object : before.orElse(object);
+            aliases.put(object.id(), same);
+            anchor.setValue(same);
+            before = Optional.of(same);
+        }
+    }
+
+    private NavigableMap<Integer, Track> owners(int index) {
+        NavigableMap<Integer, Track> own = new TreeMap<>();
+        anchors.get(index).forEach((frame, object) -> {
+            Map.Entry<Integer, Track> before = anchors.get(index).lowerEntry(frame);
+            if (before == null) {
+                own.put(0, object);
+            } else if (before.getValue().id() != object.id()) {
+                own.put(switchFrame(index, before.getKey(), frame, object), object);
+            }
+        });
+        return own;
+    }
+
+    /** Between two anchors, the frame in which a track is nearest to the one that had its later object at first; halfway if there is none. */
+    private int switchFrame(int index, int first, int last, Track later) {
+        Set<Integer> others = new HashSet<>();
+        for (int other = 0; other < found.size(); other++) {
+            Map.Entry<Integer, Track> anchor = anchors.get(other).floorEntry(first);
+            if (anchor != null && anchor.getValue().id() == later.id()) {
+                others.add(other);
+            }
+        }
+        int best = (first + last) / 2 + 1;
+        double nearest = Double.POSITIVE_INFINITY;
+        for (int frame = first + 1; frame <= last; frame++) {
+            List<Box> both = foundMasks.at(frame).stream()
+                    .filter(seen -> seen.index() == index || others.contains(seen.index()))
+                    .map(seen -> seen.pixels().box())
+                    .toList();
+            if (both.size() == 2 && distance(both.get(0), both.get(1)) < nearest) {
+                nearest = distance(both.get(0), both.get(1));
+                best = frame;
+            }
+        }
+        return best;
+    }
+
+    private static double distance(Box one, Box other) {
+        return Math.hypot(
+                one.left() + one.right() - other.left() - other.right(),
+                one.top() + one.bottom() - other.top() - other.bottom());
+    }
+
+    private void write(int frame, TrackSheet sheet, Set<Integer> continued) {
+        Set<Integer> present = new HashSet<>();
+        List<Rle> exact = new ArrayList<>();
+        for (Seen<Track> seen : givenMasks.at(frame)) {
+            int id = aliases.getOrDefault(seen.track().id(), seen.track()).id();
+            sheet.add(present.add(id) ? id : seen.track().id(), seen.track().named(), seen.mask());
+            exact.add(seen.pixels());
+        }
+        // Of two tracks that claim one object, that with the nearer anchor keeps it.
+        List<Seen<Track>> others = new ArrayList<>(foundMasks.at(frame));
+        others.removeIf(seen -> anchors.get(seen.index()).containsKey(frame));
+        others.sort(Comparator.comparingInt(seen -> framesToAnchor(seen.index(), frame)));
+        for (Seen<Track> seen : others) {
+            Rle rest = seen.pixels().without(exact);
+            if (2 * rest.area() > seen.pixels().area()) {
+                Optional<Track> owner = Optional.ofNullable(
+                                owners.get(seen.index()).floorEntry(frame))
+                        .map(Map.Entry::getValue)
+                        .filter(object -> present.add(object.id()));
+                int id = owner.map(Track::id)
+                        .orElseGet(() -> numbers.computeIfAbsent(seen.track().id(), any -> ++lastNumber));
+                continued.add(id);
+                sheet.add(
+                        id,
+                        owner.map(Track::named).orElse(seen.track().named()),
+                        new TrackMask(frame, rest, seen.mask().score()));
+            }
+        }
+    }
+
+    private int framesToAnchor(int index, int frame) {
+        return Stream.of(anchors.get(index).floorKey(frame), anchors.get(index).ceilingKey(frame))
+                .filter(Objects::nonNull)
+                .mapToInt(anchor -> Math.abs(anchor - frame))
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+}
