@@ -38,7 +38,7 @@ class Run(NamedTuple):
 
 
 RUNS = {
-    **{clips: Run(clips) for clips in ("davis17", "third", "fixed", "grey", "street", "animals")},
+    **{clips: Run(clips) for clips in ("davis17", "third", "fixed", "grey", "street", "animals", "cells")},
     **{f"{name}-tiled": Run(name, "--set instances.alwaysTiled=true", reuses=name) for name in ("davis17", "third")},
     **{f"{clips}-{copy}": Run(clips, copy=copy) for clips in COPIED for copy in COPIES},
     "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),

@@ -5,7 +5,8 @@
 
 DATA has the folders davis17, third, fixed, grey and street. Each has Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
 street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
-{"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016, and animals has Videos and gt.
+{"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016, animals has Videos, gt and first/CLIP.txt,
+and cells has Videos, Annotations and first/CLIP/FRAME.png.
 docs/benchmarks.md names the clips.
 
 It needs its requirements.txt, ffmpeg, chromium and chromedriver. All parts together take hours on two cores. Each
@@ -58,7 +59,22 @@ def evaluations(name: str, runs: Runs) -> dict[str, dict[str, Any]]:
         return {kind: evaluate(kind, truth, labels) for kind in ("mot", "mot --masks")}
     if RUNS[name].clips == "animals":
         return {"mot --centres": evaluate("mot --centres", truth, labels)}
+    if RUNS[name].clips == "cells":
+        return {"mot --masks": evaluate("mot --masks", truth, labels)}
     return {"tracks": evaluate("tracks", truth, labels / "masks")}
+
+
+def learned(clips: str, kind: str, runs: Runs) -> Iterator[str]:
+    """Each clip is labelled by a model of its own, which learns from its first frame."""
+    runs.download(SAM)
+    truth, folder = runs.data / clips, runs.out / f"{clips}-learned"
+    text = "mots" if "--masks" in kind else "mot"
+    for video in sorted((truth / "Videos").iterdir()):
+        labels = folder / video.stem
+        [first] = (truth / "first").glob(f"{video.stem}*")
+        yield line(video.stem, flowcut("label", video, "--out", labels, "--learn-from", first, "-q")._asdict())
+        flowcut("export", labels, "--format", text, "--out", folder / text / f"{video.stem}.txt")
+    yield line(kind, evaluate(kind, truth, folder / text))
 
 
 def over_copies(clips: str, runs: Runs) -> Iterator[str]:
@@ -138,6 +154,8 @@ def review_speed(runs: Runs) -> Iterator[str]:
 PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     **{name: partial(metrics, name) for name in RUNS},
     **{f"{clips}-copies": partial(over_copies, clips) for clips in COPIED},
+    "animals-learned": partial(learned, "animals", "mot --centres"),
+    "cells-learned": partial(learned, "cells", "mot --masks"),
     "demo": lambda runs: printed(FLOWCUT, "demo", "--out", runs.out / "demo"),
     "paired-speed": paired_speed,
     "transformers": lambda runs: printed(sys.executable, "tools/benchmarks/transformers_speed.py", runs.data),

@@ -9,7 +9,7 @@ then run beside it, `<!-- file NAME -->` for a file that the reader writes, or `
 error.
 
 The blocks run in their order, README.md first, in one folder that has what the pages take for granted: `./flowcut`, a video
-`clip.mp4` with its truth in `clip/masks`, an image `frame.jpg`, folders `videos/` and `sample/`, the same as a benchmark in `DAVIS/` and
+`clip.mp4` with its truth in `clip/masks`, an image `frame.jpg`, folders `videos/` and `sample/`, masks of a frame in `first-frames/`, the same as a benchmark in `DAVIS/` and
 `valid.json`, labels in `out/monday` and `out/tuesday`, videos in S3, and networks with random weights in `exported/`. Coarse
 settings keep it to some minutes; the commands themselves are not changed. --list names every block of commands and whether
 it runs; --only PAGE runs the blocks of one page, with those of README.md before it.
@@ -137,6 +137,8 @@ def prepare(folder):
     shutil.copy(min((benchmark / "JPEGImages/480p/a").iterdir()), folder / "frame.jpg")
     (folder / "videos").mkdir()
     shutil.copytree(frames, folder / "videos/a")
+    (folder / "first-frames/a").mkdir(parents=True)
+    shutil.copy(min(masks.iterdir()), folder / "first-frames/a")
     # As JPEGs: of two videos with the same bytes the later one would reuse results, and `flowcut plan` refuses such a run.
     shutil.copytree(benchmark / "JPEGImages/480p/b", folder / "videos/b")
     for name, day in (("a", "monday"), ("b", "tuesday")):

@@ -246,7 +246,10 @@ final class JobObserver {
                 client.newUntypedWorkflowStub(video.workflowId()).describe();
         if (part.frames() == 0) {
             // Without a pass over the chunks, a proposer's stage is nearly all the work.
-            return heartbeat(described, STAGE, Long.class).orElse(0L);
+            return heartbeat(described, STAGE, JsonNode.class)
+                    .map(stats -> stats.path("computed").asLong()
+                            + stats.path("reused").asLong())
+                    .orElse(0L);
         }
         long frames = heartbeat(described, OBJECTS, Long.class).orElse(0L);
         return frames * (part.totalFrames() - part.frames()) / Math.max(1, 2 * part.totalFrames());
