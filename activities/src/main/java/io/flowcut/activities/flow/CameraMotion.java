@@ -10,7 +10,7 @@ import org.bytedeco.opencv.opencv_core.Mat;
 /**
  * The motion of the camera in a flow field: the homography that most of the flow follows. RANSAC (Fischler and Bolles
  * 1981, OpenCV's findHomography) on a grid of vectors, then least squares on the inliers, whose tolerance follows the
- * noise of the field. Deterministic; not thread-safe.
+ * noise of the field. Deterministic.
  */
 public final class CameraMotion {
     /** Vectors along the longer side that tell the camera. */
@@ -26,6 +26,8 @@ public final class CameraMotion {
     private static final int FEWEST_INLIERS = 20;
     /** Image width, in pixels, at which the tolerance is one pixel. */
     private static final double REFERENCE_WIDTH = 432;
+
+    private CameraMotion() {}
 
     /**
      * A projective map of the plane.
@@ -69,6 +71,19 @@ public final class CameraMotion {
             return (values[3] * x + values[4] * y + values[5]) * scale;
         }
 
+        /** What is left of a flow without this motion: x and y of each vector. */
+        public float[] residual(FlowField flow) {
+            float[] residual = new float[flow.vectors().length];
+            for (int y = 0, i = 0; y < flow.height(); y++) {
+                for (int x = 0; x < flow.width(); x++, i += 2) {
+                    double scale = scale(x, y);
+                    residual[i] = (float) (x + flow.vectors()[i] - x(x, y, scale));
+                    residual[i + 1] = (float) (y + flow.vectors()[i + 1] - y(x, y, scale));
+                }
+            }
+            return residual;
+        }
+
         /** One over the homogeneous coordinate of a point; both of its coordinates need it. */
         public double scale(double x, double y) {
             double depth = values[6] * x + values[7] * y + values[8];
@@ -77,8 +92,8 @@ public final class CameraMotion {
     }
 
     /** The camera's motion in a field; the identity where there is too little to tell. */
-    public Homography process(FlowField flow) {
-        return process(flow, (x, y) -> true);
+    public static Homography of(FlowField flow) {
+        return of(flow, (x, y) -> true);
     }
 
     /** Which vectors of a field count. */
@@ -87,7 +102,7 @@ public final class CameraMotion {
     }
 
     /** The camera's motion by the vectors that are trusted; the identity where there are too few. */
-    public Homography process(FlowField flow, Trust trust) {
+    public static Homography of(FlowField flow, Trust trust) {
         float[] from = grid(flow, trust);
         float[] to = targets(flow, from);
         double tolerance = Math.max(flow.width(), flow.height()) / REFERENCE_WIDTH;
@@ -96,9 +111,8 @@ public final class CameraMotion {
         }
         Homography camera = ransac(from, to, tolerance);
         HomographyFit fit = new HomographyFit(from, to, flow.width(), flow.height());
-        double[] errors = new double[from.length / 2];
         for (int round = 0; round < ROUNDS; round++) {
-            errors(camera, from, to, errors);
+            double[] errors = errors(camera, from, to);
             double limit = Math.max(0.5 * tolerance, 2.5 * Median.of(errors));
             boolean[] inlier = new boolean[errors.length];
             int inliers = 0;
@@ -116,14 +130,10 @@ public final class CameraMotion {
 
     private static float[] grid(FlowField flow, Trust trust) {
         int step = Math.max(SMALLEST_STEP, Math.max(flow.width(), flow.height()) / GRID);
-        int columns = (flow.width() - step / 2 + step - 1) / step;
-        int rows = (flow.height() - step / 2 + step - 1) / step;
-        float[] points = new float[2 * rows * columns];
+        float[] points = new float[2 * (flow.width() / step + 1) * (flow.height() / step + 1)];
         int out = 0;
-        for (int row = 0; row < rows; row++) {
-            for (int column = 0; column < columns; column++) {
-                int x = step / 2 + column * step;
-                int y = step / 2 + row * step;
+        for (int y = step / 2; y < flow.height(); y += step) {
+            for (int x = step / 2; x < flow.width(); x += step) {
                 if (trust.at(x, y)) {
                     points[out++] = x;
                     points[out++] = y;
@@ -155,9 +165,7 @@ public final class CameraMotion {
                 return Homography.IDENTITY;
             }
             double[] values = new double[9];
-            try (DoublePointer data = new DoublePointer(found.data())) {
-                data.get(values);
-            }
+            new DoublePointer(found.data()).get(values);
             return new Homography(values);
         }
     }
@@ -170,20 +178,17 @@ public final class CameraMotion {
             System.arraycopy(values, 2 * (i * all / some.length), some, i, 2);
         }
         Mat mat = new Mat(some.length / 2, 1, opencv_core.CV_32FC2);
-        try (FloatPointer data = new FloatPointer(mat.data())) {
-            data.put(some);
-        }
+        new FloatPointer(mat.data()).put(some);
         return mat;
     }
 
-    private static void errors(Homography camera, float[] from, float[] to, double[] errors) {
+    private static double[] errors(Homography camera, float[] from, float[] to) {
+        double[] errors = new double[from.length / 2];
         for (int i = 0; i < errors.length; i++) {
             double x = from[2 * i];
             double y = from[2 * i + 1];
-            double scale = camera.scale(x, y);
-            double dx = camera.x(x, y, scale) - to[2 * i];
-            double dy = camera.y(x, y, scale) - to[2 * i + 1];
-            errors[i] = Math.sqrt(dx * dx + dy * dy);
+            errors[i] = FlowField.length(camera.x(x, y) - to[2 * i], camera.y(x, y) - to[2 * i + 1]);
         }
+        return errors;
     }
 }

@@ -78,7 +78,7 @@ public record CoarseFlow(Records flow, FramePairing pairing) implements FrameSte
             Optional<FlowField> any = flow.forward().or(flow::backward);
             out.writeInt(any.map(FlowField::width).orElse(0));
             out.writeInt(any.map(FlowField::height).orElse(0));
-            Homography camera = flow.forward().map(new CameraMotion()::process).orElse(Homography.IDENTITY);
+            Homography camera = flow.forward().map(CameraMotion::of).orElse(Homography.IDENTITY);
             for (double value : camera.values()) {
                 out.writeDouble(value);
             }

@@ -1,7 +1,7 @@
 package io.flowcut.activities.image;
 
+import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
-import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.Size;
@@ -15,22 +15,16 @@ public final class Inpainting {
     private static final int SIDE = 432;
 
     private final Rle hidden;
-    private final byte[] mask;
+    private final BinaryMask mask;
     private final FrameSize small;
     private final float[] covered;
 
     /** @param size of the frames, which may be a reduced one */
     public Inpainting(Rle hidden, FrameSize size) {
         this.hidden = hidden;
-        mask = hidden.resized(size.width(), size.height()).decode().pixels();
+        mask = hidden.resized(size.width(), size.height()).decode();
         small = size.within(SIDE);
-        float[] shares = new float[mask.length];
-        for (int i = 0; i < mask.length; i++) {
-            shares[i] = mask[i];
-        }
-        try (PlaneFilter filter = new PlaneFilter()) {
-            covered = filter.resize(shares, size.width(), size.height(), 1, small.width(), small.height());
-        }
+        covered = PlaneFilter.resize(mask, small.width(), small.height());
     }
 
     public boolean hides(Rle pixels) {
@@ -45,28 +39,22 @@ public final class Inpainting {
                 weighted[4 * i + k] = k < 3 ? colours[3 * i + k] & 0xff : 1;
             }
         }
-        try (PlaneFilter filter = new PlaneFilter()) {
-            fill(weighted, small.width(), small.height(), filter);
-        }
+        fill(weighted, small.width(), small.height());
         for (int i = 0; i < colours.length; i++) {
             colours[i] = (byte) Math.round(weighted[i / 3 * 4 + i % 3]);
         }
-        byte[] pixels = new byte[frame.pixels().length];
         try (Mat painted = PlaneFilter.picture(frame, frame.width(), frame.height());
-                Mat blend = PlaneFilter.picture(
-                        new RgbImage(small.width(), small.height(), colours), small.width(), small.height());
-                Mat where = new Mat(frame.height(), frame.width(), opencv_core.CV_8U);
+                Mat blend = PlaneFilter.mat(colours, small.width(), small.height(), 3);
+                Mat where = PlaneFilter.mat(mask.pixels(), frame.width(), frame.height(), 1);
                 Size size = new Size(frame.width(), frame.height())) {
-            where.data().put(mask);
             opencv_imgproc.resize(blend, blend, size, 0, 0, opencv_imgproc.INTER_LINEAR);
             blend.copyTo(painted, where);
-            painted.data().get(pixels);
+            return new RgbImage(frame.width(), frame.height(), PlaneFilter.bytes(painted));
         }
-        return new RgbImage(frame.width(), frame.height(), pixels);
     }
 
     /** Turns colours times their weights, each followed by its weight, into colours: what a pixel lacks comes from the next coarser level. */
-    private static void fill(float[] values, int width, int height, PlaneFilter filter) {
+    private static void fill(float[] values, int width, int height) {
         if (width * height == 1) {
             for (int k = 0; k < 3; k++) {
                 values[k] /= Math.max(values[3], Float.MIN_NORMAL);
@@ -75,9 +63,9 @@ public final class Inpainting {
         }
         int columns = (width + 1) / 2;
         int rows = (height + 1) / 2;
-        float[] coarse = filter.resize(values, width, height, 4, columns, rows);
-        fill(coarse, columns, rows, filter);
-        float[] around = filter.resize(coarse, columns, rows, 4, width, height);
+        float[] coarse = PlaneFilter.resize(values, width, height, 4, columns, rows);
+        fill(coarse, columns, rows);
+        float[] around = PlaneFilter.resize(coarse, columns, rows, 4, width, height);
         for (int i = 0; i < values.length; i += 4) {
             for (int k = 0; k < 3; k++) {
                 values[i + k] += (1 - values[i + 3]) * around[i + k];

@@ -1,7 +1,6 @@
 package io.flowcut.activities.image;
 
 import java.util.Arrays;
-import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
@@ -55,10 +54,7 @@ public final class LevelRange {
                 Size target = new Size(size.width(), size.height())) {
             opencv_imgproc.resize(image, some, target, 0, 0, opencv_imgproc.INTER_NEAREST);
             some.convertTo(some, opencv_core.CV_32F);
-            float[] values = new float[size.width() * size.height() * some.channels()];
-            try (FloatPointer data = new FloatPointer(some.data())) {
-                data.get(values);
-            }
+            float[] values = PlaneFilter.floats(some);
             int kept = 0;
             for (float value : values) {
                 if (Float.isFinite(value) && !(integer && (value == 0 || value == 65535))) {

@@ -10,18 +10,13 @@ import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.Scalar;
 import org.bytedeco.opencv.opencv_core.Size;
 
-/**
- * OpenCV's filters on arrays of floats: rows from the top, channels interleaved. Native buffers are reused; not
- * thread-safe.
- */
-public final class PlaneFilter implements AutoCloseable {
-    private final Mat source = new Mat();
-    private final Mat target = new Mat();
+/** OpenCV's filters on arrays: rows from the top, channels interleaved. */
+public final class PlaneFilter {
+    private PlaneFilter() {}
 
     /** An image at a smaller size, 3 bytes a pixel; the caller closes it. */
     public static Mat picture(RgbImage image, int width, int height) {
-        Mat full = new Mat(image.height(), image.width(), opencv_core.CV_8UC3);
-        full.data().put(image.pixels());
+        Mat full = mat(image.pixels(), image.width(), image.height(), 3);
         if (image.width() == width && image.height() == height) {
             return full;
         }
@@ -35,35 +30,34 @@ public final class PlaneFilter implements AutoCloseable {
 
     /** The pixels of an image at a smaller size, 3 bytes each. */
     public static byte[] pixels(RgbImage image, int width, int height) {
-        byte[] pixels = new byte[3 * width * height];
         try (Mat picture = picture(image, width, height)) {
-            picture.data().get(pixels);
+            return bytes(picture);
         }
-        return pixels;
     }
 
     /** Gaussian blur with a deviation of {@code sigma} pixels. */
-    public float[] blur(float[] values, int width, int height, int channels, double sigma) {
-        put(values, width, height, channels, source);
-        try (Size kernel = new Size(0, 0)) {
+    public static float[] blur(float[] values, int width, int height, int channels, double sigma) {
+        try (Mat source = mat(values, width, height, channels);
+                Mat target = new Mat();
+                Size kernel = new Size(0, 0)) {
             opencv_imgproc.GaussianBlur(source, target, kernel, sigma);
+            return floats(target);
         }
-        return get(target, values.length);
     }
 
     /** Mean over the area of each new pixel; linear interpolation where the new size is larger. */
-    public float[] resize(float[] values, int width, int height, int channels, int newWidth, int newHeight) {
-        put(values, width, height, channels, source);
-        boolean smaller = newHeight < height;
-        try (Size size = new Size(newWidth, newHeight)) {
-            int how = smaller ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_LINEAR;
+    public static float[] resize(float[] values, int width, int height, int channels, int newWidth, int newHeight) {
+        try (Mat source = mat(values, width, height, channels);
+                Mat target = new Mat();
+                Size size = new Size(newWidth, newHeight)) {
+            int how = newHeight < height ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_LINEAR;
             opencv_imgproc.resize(source, target, size, 0, 0, how);
+            return floats(target);
         }
-        return get(target, newWidth * newHeight * channels);
     }
 
     /** The share of each new pixel that a mask covers. */
-    public float[] resize(BinaryMask mask, int newWidth, int newHeight) {
+    public static float[] resize(BinaryMask mask, int newWidth, int newHeight) {
         float[] inside = new float[mask.pixels().length];
         for (int i = 0; i < inside.length; i++) {
             inside[i] = mask.pixels()[i];
@@ -73,34 +67,32 @@ public final class PlaneFilter implements AutoCloseable {
 
     /** A mask that is grown by a square which reaches so many pixels to each side. */
     public static byte[] dilate(byte[] inside, int width, int height, int reach) {
-        byte[] grown = new byte[inside.length];
-        try (Mat region = new Mat(height, width, opencv_core.CV_8U);
+        try (Mat region = mat(inside, width, height, 1);
                 Size size = new Size(2 * reach + 1, 2 * reach + 1);
                 Mat square = opencv_imgproc.getStructuringElement(opencv_imgproc.MORPH_RECT, size)) {
-            region.data().put(inside);
             opencv_imgproc.dilate(region, region, square);
-            region.data().get(grown);
+            return bytes(region);
         }
-        return grown;
     }
 
     /** For each pixel its 4-connected region of those that are not 0, from 1 on; 0 where it is in none. */
-    public int[] regions(byte[] inside, int width, int height) {
+    public static int[] regions(byte[] inside, int width, int height) {
         int[] regions = new int[inside.length];
-        source.create(height, width, opencv_core.CV_8U);
-        source.data().put(inside);
-        opencv_imgproc.connectedComponents(source, target, 4, opencv_core.CV_32S);
-        try (IntPointer data = new IntPointer(target.data())) {
-            data.get(regions);
+        try (Mat source = mat(inside, width, height, 1);
+                Mat target = new Mat()) {
+            opencv_imgproc.connectedComponents(source, target, 4, opencv_core.CV_32S);
+            new IntPointer(target.data()).get(regions);
         }
         return regions;
     }
 
     /** Colours in [0, 1] to CIE Lab: L in [0, 100], a and b about -127 to 127. */
-    public float[] lab(float[] rgb, int width, int height) {
-        put(rgb, width, height, 3, source);
-        opencv_imgproc.cvtColor(source, target, opencv_imgproc.COLOR_RGB2Lab);
-        return get(target, rgb.length);
+    public static float[] lab(float[] rgb, int width, int height) {
+        try (Mat source = mat(rgb, width, height, 3);
+                Mat target = new Mat()) {
+            opencv_imgproc.cvtColor(source, target, opencv_imgproc.COLOR_RGB2Lab);
+            return floats(target);
+        }
     }
 
     /**
@@ -110,24 +102,30 @@ public final class PlaneFilter implements AutoCloseable {
      * @param places x and y in {@code other} for each pixel; outside, its border pixels are repeated
      * @return the mean absolute difference of the channels, per pixel
      */
-    public float[] difference(byte[] picture, byte[] other, float[] places, int width, int height) {
-        return difference(picture, remap(other, places, width, height));
+    public static float[] difference(byte[] picture, byte[] other, float[] places, int width, int height) {
+        try (Mat source = mat(other, width, height, 3);
+                Mat map = mat(places, width, height, 2);
+                Mat seen = new Mat();
+                Mat none = new Mat();
+                Scalar border = new Scalar()) {
+            opencv_imgproc.remap(
+                    source, seen, map, none, opencv_imgproc.INTER_LINEAR, opencv_core.BORDER_REPLICATE, border);
+            return difference(picture, bytes(seen));
+        }
     }
 
     /** The same where a homography gives the places: 3x3, row by row. */
-    public float[] difference(byte[] picture, byte[] other, double[] homography, int width, int height) {
-        source.create(height, width, opencv_core.CV_8UC3);
-        source.data().put(other);
-        try (DoublePointer numbers = new DoublePointer(homography);
+    public static float[] difference(byte[] picture, byte[] other, double[] homography, int width, int height) {
+        try (Mat source = mat(other, width, height, 3);
+                Mat target = new Mat();
+                DoublePointer numbers = new DoublePointer(homography);
                 Mat map = new Mat(3, 3, opencv_core.CV_64F, numbers);
                 Size size = new Size(width, height);
                 Scalar border = new Scalar()) {
             int how = opencv_imgproc.INTER_LINEAR | opencv_imgproc.WARP_INVERSE_MAP;
             opencv_imgproc.warpPerspective(source, target, map, size, how, opencv_core.BORDER_REPLICATE, border);
+            return difference(picture, bytes(target));
         }
-        byte[] seen = new byte[other.length];
-        target.data().get(seen);
-        return difference(picture, seen);
     }
 
     private static float[] difference(byte[] picture, byte[] seen) {
@@ -142,8 +140,7 @@ public final class PlaneFilter implements AutoCloseable {
     }
 
     /** The value that best divides others, all from 0 to 1, into two kinds (Otsu, 1979); in steps of 1/255. */
-    public float border(float[][] values) {
-        source.create(values.length, values[0].length, opencv_core.CV_8U);
+    public static float border(float[][] values) {
         byte[] bytes = new byte[values.length * values[0].length];
         int at = 0;
         for (float[] row : values) {
@@ -151,22 +148,22 @@ public final class PlaneFilter implements AutoCloseable {
                 bytes[at++] = (byte) Math.round(255 * value);
             }
         }
-        source.data().put(bytes);
-        double last = opencv_imgproc.threshold(source, target, 0, 255, opencv_imgproc.THRESH_OTSU);
-        // OpenCV names the last value of the lower kind.
-        return (float) (last + 0.5) / 255;
+        try (Mat plane = mat(bytes, values[0].length, values.length, 1)) {
+            double last = opencv_imgproc.threshold(plane, plane, 0, 255, opencv_imgproc.THRESH_OTSU);
+            // OpenCV names the last value of the lower kind.
+            return (float) (last + 0.5) / 255;
+        }
     }
 
     /** How far each pixel inside is from the nearest one outside, or from the edge of the plane; 0 outside. */
-    public float[] depth(byte[] inside, int width, int height) {
-        source.create(height, width, opencv_core.CV_8U);
-        source.data().put(inside);
-        try (Mat framed = new Mat();
+    public static float[] depth(byte[] inside, int width, int height) {
+        try (Mat source = mat(inside, width, height, 1);
+                Mat framed = new Mat();
                 Mat depths = new Mat();
                 Scalar outside = new Scalar()) {
             opencv_core.copyMakeBorder(source, framed, 1, 1, 1, 1, opencv_core.BORDER_CONSTANT, outside);
             opencv_imgproc.distanceTransform(framed, depths, opencv_imgproc.DIST_L2, opencv_imgproc.DIST_MASK_5);
-            float[] all = get(depths, (width + 2) * (height + 2));
+            float[] all = floats(depths);
             float[] own = new float[width * height];
             for (int y = 0; y < height; y++) {
                 System.arraycopy(all, (y + 1) * (width + 2) + 1, own, y * width, width);
@@ -175,38 +172,28 @@ public final class PlaneFilter implements AutoCloseable {
         }
     }
 
-    private byte[] remap(byte[] picture, float[] places, int width, int height) {
-        put(places, width, height, 2, source);
-        try (Mat other = new Mat(height, width, opencv_core.CV_8UC3);
-                Mat none = new Mat();
-                Scalar border = new Scalar()) {
-            other.data().put(picture);
-            opencv_imgproc.remap(
-                    other, target, source, none, opencv_imgproc.INTER_LINEAR, opencv_core.BORDER_REPLICATE, border);
-        }
-        byte[] pixels = new byte[3 * width * height];
-        target.data().get(pixels);
-        return pixels;
+    /** A copy in native memory; the caller closes it. */
+    public static Mat mat(byte[] values, int width, int height, int channels) {
+        Mat mat = new Mat(height, width, opencv_core.CV_8UC(channels));
+        mat.data().put(values, 0, width * height * channels);
+        return mat;
     }
 
-    private static void put(float[] values, int width, int height, int channels, Mat mat) {
-        mat.create(height, width, opencv_core.CV_MAKETYPE(opencv_core.CV_32F, channels));
-        try (FloatPointer data = new FloatPointer(mat.data())) {
-            data.put(values, 0, width * height * channels);
-        }
+    private static Mat mat(float[] values, int width, int height, int channels) {
+        Mat mat = new Mat(height, width, opencv_core.CV_32FC(channels));
+        new FloatPointer(mat.data()).put(values, 0, width * height * channels);
+        return mat;
     }
 
-    private static float[] get(Mat mat, int length) {
-        float[] values = new float[length];
-        try (FloatPointer data = new FloatPointer(mat.data())) {
-            data.get(values);
-        }
+    public static byte[] bytes(Mat mat) {
+        byte[] values = new byte[mat.rows() * mat.cols() * mat.channels()];
+        mat.data().get(values);
         return values;
     }
 
-    @Override
-    public void close() {
-        source.close();
-        target.close();
+    static float[] floats(Mat mat) {
+        float[] values = new float[mat.rows() * mat.cols() * mat.channels()];
+        new FloatPointer(mat.data()).get(values);
+        return values;
     }
 }

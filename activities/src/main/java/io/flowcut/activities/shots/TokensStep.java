@@ -1,7 +1,6 @@
 package io.flowcut.activities.shots;
 
 import io.flowcut.activities.base.step.FrameStep;
-import io.flowcut.activities.base.step.Lending;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.CameraMotion;
@@ -44,7 +43,6 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
     private final PairFrames<ScaledFrame> frames;
     private final Records flow;
     private final Optional<ObjectnessNetwork> objectness;
-    private final Lending<PlaneFilter> filters = new Lending<>(PlaneFilter::new, PlaneFilter::close);
 
     /** A frame and those that its flow leads to; the flow as its record, which is half as large as the fields. */
     public record Input(
@@ -99,12 +97,10 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
 
     @Override
     public List<byte[]> compute(List<Input> inputs) {
-        return inputs.stream()
-                .map(input -> filters.with(filter -> tokens(input, filter)).encode())
-                .toList();
+        return inputs.stream().map(input -> tokens(input).encode()).toList();
     }
 
-    private FrameTokens tokens(Input input, PlaneFilter filter) {
+    private FrameTokens tokens(Input input) {
         FlowPair flow = FlowCodec.decode(input.flow());
         if (input.previous().isPresent() != flow.backward().isPresent()
                 || input.next().isPresent() != flow.forward().isPresent()) {
@@ -118,34 +114,34 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         byte[] frame = input.frame().reduced(width, height);
         float[] least = new float[width * height];
         Arrays.fill(least, any.isPresent() ? 1 : 0);
-        input.next().ifPresent(next -> support(frame, next, flow.forward().orElseThrow(), filter, least));
+        input.next().ifPresent(next -> support(frame, next, flow.forward().orElseThrow(), least));
         input.previous()
-                .ifPresent(previous -> support(frame, previous, flow.backward().orElseThrow(), filter, least));
+                .ifPresent(previous -> support(frame, previous, flow.backward().orElseThrow(), least));
         ObjectnessNetwork.Prediction seen = objectness
                 .filter(one -> input.number() % PREDICTED_EVERY == FIRST_PREDICTED)
-                .map(one -> one.process(input.frame().image(), rows, columns, filter))
+                .map(one -> one.process(input.frame().image(), rows, columns))
                 .orElse(ObjectnessNetwork.Prediction.NONE);
         return new FrameTokens(
                 rows,
                 columns,
-                colours(frame, width, height, rows, columns, filter),
-                filter.resize(least, width, height, 1, columns, rows),
+                colours(frame, width, height, rows, columns),
+                PlaneFilter.resize(least, width, height, 1, columns, rows),
                 seen.objectness(),
                 seen.embeddings());
     }
 
     /** Mean and deviation of the Lab colours of each token. */
-    private static float[] colours(byte[] frame, int width, int height, int rows, int columns, PlaneFilter filter) {
+    private static float[] colours(byte[] frame, int width, int height, int rows, int columns) {
         float[] rgb = new float[frame.length];
         for (int i = 0; i < rgb.length; i++) {
             rgb[i] = (frame[i] & 0xff) / 255f;
         }
-        float[] lab = filter.lab(rgb, width, height);
-        float[] mean = filter.resize(lab, width, height, 3, columns, rows);
+        float[] lab = PlaneFilter.lab(rgb, width, height);
+        float[] mean = PlaneFilter.resize(lab, width, height, 3, columns, rows);
         for (int i = 0; i < lab.length; i++) {
             lab[i] *= lab[i];
         }
-        float[] squares = filter.resize(lab, width, height, 3, columns, rows);
+        float[] squares = PlaneFilter.resize(lab, width, height, 3, columns, rows);
         float[] colours = new float[FrameTokens.CHANNELS * rows * columns];
         for (int i = 0; i < rows * columns; i++) {
             double deviation = 0;
@@ -160,10 +156,10 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
     }
 
     /** Lowers {@code least} to the support of the flow to one side. */
-    private static void support(byte[] frame, ScaledFrame other, FlowField flow, PlaneFilter filter, float[] least) {
+    private static void support(byte[] frame, ScaledFrame other, FlowField flow, float[] least) {
         int width = flow.width();
         int height = flow.height();
-        Homography camera = new CameraMotion().process(flow);
+        Homography camera = CameraMotion.of(flow);
         float[] byFlow = new float[2 * width * height];
         for (int y = 0, i = 0; y < height; y++) {
             for (int x = 0; x < width; x++, i += 2) {
@@ -173,10 +169,10 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         }
         double sigma = Math.max(0.5, SMOOTHING * Math.max(width, height));
         byte[] there = other.reduced(width, height);
-        float[] cameraError = filter.difference(frame, there, camera.values(), width, height);
-        float[] flowError = filter.difference(frame, there, byFlow, width, height);
-        cameraError = filter.blur(cameraError, width, height, 1, sigma);
-        flowError = filter.blur(flowError, width, height, 1, sigma);
+        float[] cameraError = PlaneFilter.difference(frame, there, camera.values(), width, height);
+        float[] flowError = PlaneFilter.difference(frame, there, byFlow, width, height);
+        cameraError = PlaneFilter.blur(cameraError, width, height, 1, sigma);
+        flowError = PlaneFilter.blur(flowError, width, height, 1, sigma);
         for (int i = 0; i < least.length; i++) {
             float both = cameraError[i] + flowError[i] + IMAGE_NOISE;
             least[i] = Math.min(least[i], (cameraError[i] - flowError[i]) / both);
@@ -195,7 +191,6 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
 
     @Override
     public void close() {
-        filters.close();
         flow.close();
         source.close();
     }

@@ -115,15 +115,13 @@ final class MaskBlend {
             int width = padded.width();
             byte[] pixels = new byte[width * padded.height()];
             mask.box().moved(-padded.left(), -padded.top()).paste(mask.inside().pixels(), pixels, width);
-            try (PlaneFilter filter = new PlaneFilter()) {
-                distances = filter.depth(pixels, width, padded.height());
-                for (int i = 0; i < pixels.length; i++) {
-                    pixels[i] ^= 1;
-                }
-                float[] outside = filter.depth(pixels, width, padded.height());
-                for (int i = 0; i < pixels.length; i++) {
-                    distances[i] -= outside[i];
-                }
+            distances = PlaneFilter.depth(pixels, width, padded.height());
+            for (int i = 0; i < pixels.length; i++) {
+                pixels[i] ^= 1;
+            }
+            float[] outside = PlaneFilter.depth(pixels, width, padded.height());
+            for (int i = 0; i < pixels.length; i++) {
+                distances[i] -= outside[i];
             }
             sampler = new BilinearSampler(width, padded.height());
         }

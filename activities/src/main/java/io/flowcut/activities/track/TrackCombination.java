@@ -203,23 +203,21 @@ public final class TrackCombination {
         Arrays.fill(nearest, reach);
         int[] owners = new int[nearest.length];
         Arrays.fill(owners, -1);
-        try (PlaneFilter filter = new PlaneFilter()) {
-            for (int part = 0; part < parts.size(); part++) {
-                byte[] outside = new byte[nearest.length];
-                Arrays.fill(outside, (byte) 1);
-                parts.get(part)
-                        .and(whole)
-                        .forEachPixel(pixel -> outside[
-                                (pixel / whole.width() - box.top()) * box.width()
-                                        + pixel % whole.width()
-                                        - box.left()] = 0);
-                float[] distances = filter.depth(outside, box.width(), box.height());
-                for (int i = 0; i < nearest.length; i++) {
-                    if (distances[i] < nearest[i]
-                            && mask.has(box.left() + i % box.width(), box.top() + i / box.width())) {
-                        nearest[i] = distances[i];
-                        owners[i] = part;
-                    }
+        for (int part = 0; part < parts.size(); part++) {
+            byte[] outside = new byte[nearest.length];
+            Arrays.fill(outside, (byte) 1);
+            parts.get(part)
+                    .and(whole)
+                    .forEachPixel(
+                            pixel -> outside[
+                                    (pixel / whole.width() - box.top()) * box.width()
+                                            + pixel % whole.width()
+                                            - box.left()] = 0);
+            float[] distances = PlaneFilter.depth(outside, box.width(), box.height());
+            for (int i = 0; i < nearest.length; i++) {
+                if (distances[i] < nearest[i] && mask.has(box.left() + i % box.width(), box.top() + i / box.width())) {
+                    nearest[i] = distances[i];
+                    owners[i] = part;
                 }
             }
         }

@@ -41,7 +41,7 @@ class CameraMotionTest {
 
     @Test
     void findsTheCameraAmongThirtyPercentOfOutliers() {
-        assertSame(new CameraMotion().process(flow(CAMERA, 0.3)), CAMERA, 0.1);
+        assertSame(CameraMotion.of(flow(CAMERA, 0.3)), CAMERA, 0.1);
     }
 
     @Test
@@ -52,7 +52,7 @@ class CameraMotionTest {
                 flow.vectors()[2 * (y * WIDTH + x)] += 9;
             }
         }
-        assertSame(new CameraMotion().process(flow), CAMERA, 0.1);
+        assertSame(CameraMotion.of(flow), CAMERA, 0.1);
     }
 
     @Test
@@ -64,35 +64,34 @@ class CameraMotionTest {
                 flow.vectors()[2 * i] += 9;
             }
         }
-        assertSame(new CameraMotion().process(flow, (x, y) -> x < border), CAMERA, 0.5);
-        assertThat(new CameraMotion().process(flow, (x, y) -> false)).isEqualTo(Homography.IDENTITY);
+        assertSame(CameraMotion.of(flow, (x, y) -> x < border), CAMERA, 0.5);
+        assertThat(CameraMotion.of(flow, (x, y) -> false)).isEqualTo(Homography.IDENTITY);
     }
 
     @Test
     void vectorsAlongOneLineTellNoCamera() {
-        assertThat(new CameraMotion().process(flow(CAMERA, 0), (x, y) -> y == 82))
-                .isEqualTo(Homography.IDENTITY);
+        assertThat(CameraMotion.of(flow(CAMERA, 0), (x, y) -> y == 82)).isEqualTo(Homography.IDENTITY);
     }
 
     @Test
     void findsThatTheCameraStandsStill() {
         FlowField still = new FlowField(WIDTH, HEIGHT, new float[2 * WIDTH * HEIGHT]);
-        assertSame(new CameraMotion().process(still), Homography.IDENTITY, 1e-6);
+        assertSame(CameraMotion.of(still), Homography.IDENTITY, 1e-6);
     }
 
     @Test
     void isDeterministic() {
         FlowField flow = flow(CAMERA, 0.3);
-        assertThat(new CameraMotion().process(flow).values())
-                .isEqualTo(new CameraMotion().process(flow).values());
+        assertThat(CameraMotion.of(flow).values())
+                .isEqualTo(CameraMotion.of(flow).values());
     }
 
     @Test
     void aFieldTooSmallToTellHasNoCamera() {
         FlowField tiny = new FlowField(3, 3, new float[18]);
         Arrays.fill(tiny.vectors(), 3);
-        assertThat(new CameraMotion().process(tiny)).isEqualTo(Homography.IDENTITY);
+        assertThat(CameraMotion.of(tiny)).isEqualTo(Homography.IDENTITY);
         FlowField line = new FlowField(64, 1, new float[128]);
-        assertThat(new CameraMotion().process(line)).isEqualTo(Homography.IDENTITY);
+        assertThat(CameraMotion.of(line)).isEqualTo(Homography.IDENTITY);
     }
 }

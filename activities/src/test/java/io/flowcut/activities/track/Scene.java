@@ -75,6 +75,6 @@ public final class Scene {
     /** The same with the camera's motion that is in it. */
     static CoarseFlow.Motion withCamera(FlowPair flow) {
         return new CoarseFlow.Motion(
-                flow, flow.forward().map(new CameraMotion()::process).orElse(CameraMotion.Homography.IDENTITY));
+                flow, flow.forward().map(CameraMotion::of).orElse(CameraMotion.Homography.IDENTITY));
     }
 }

@@ -228,15 +228,11 @@ class ReviewPageTest {
 
     /** The deepest point of a mask, in shares of the frame. */
     static double[] middle(Rle mask) {
-        try (PlaneFilter filter = new PlaneFilter()) {
-            float[] depth = filter.depth(mask.decode().pixels(), mask.width(), mask.height());
-            int pixel = IntStream.range(0, depth.length)
-                    .reduce((a, b) -> depth[b] > depth[a] ? b : a)
-                    .orElseThrow();
-            return new double[] {
-                (pixel % mask.width() + 0.5) / mask.width(), (pixel / mask.width() + 0.5) / mask.height()
-            };
-        }
+        float[] depth = PlaneFilter.depth(mask.decode().pixels(), mask.width(), mask.height());
+        int pixel = IntStream.range(0, depth.length)
+                .reduce((a, b) -> depth[b] > depth[a] ? b : a)
+                .orElseThrow();
+        return new double[] {(pixel % mask.width() + 0.5) / mask.width(), (pixel / mask.width() + 0.5) / mask.height()};
     }
 
     @Test

@@ -37,7 +37,6 @@ public final class ClipInput implements AutoCloseable {
     private final int height;
     private final int width;
     private final boolean seesMotion;
-    private final CameraMotion camera = new CameraMotion();
 
     /** Flow at the size of the clip, however large the network is. */
     private final DisFlow flow = DisFlow.fine(new FlowConfig(FlowConfig.DIS, 1, Integer.MAX_VALUE));
@@ -140,16 +139,12 @@ public final class ClipInput implements AutoCloseable {
         }
     }
 
-    private void write(FlowField field, float sign, float[] into, int offset) {
-        CameraMotion.Homography motion = camera.process(field);
-        int width = field.width();
-        int pixels = width * field.height();
+    private static void write(FlowField field, float sign, float[] into, int offset) {
+        float[] residual = CameraMotion.of(field).residual(field);
+        int pixels = residual.length / 2;
         for (int i = 0; i < pixels; i++) {
-            int x = i % width;
-            int y = i / width;
-            double scale = motion.scale(x, y);
-            float dx = sign * (float) (x + field.vectors()[2 * i] - motion.x(x, y, scale));
-            float dy = sign * (float) (y + field.vectors()[2 * i + 1] - motion.y(x, y, scale));
+            float dx = sign * residual[2 * i];
+            float dy = sign * residual[2 * i + 1];
             float square = dx * dx + dy * dy;
             float compressed = 1 / (float) Math.sqrt(KNEE * KNEE + square);
             into[offset + i] = dx * compressed;

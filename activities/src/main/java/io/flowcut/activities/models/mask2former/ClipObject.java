@@ -15,11 +15,8 @@ record ClipObject(float score, int height, int width, float[] logits) {
     /** Its mask in a frame of the clip, stretched to a size. */
     BinaryMask mask(int frame, int newWidth, int newHeight) {
         int size = height * width;
-        float[] stretched;
-        try (PlaneFilter filter = new PlaneFilter()) {
-            float[] small = Arrays.copyOfRange(logits, frame * size, (frame + 1) * size);
-            stretched = filter.resize(small, width, height, 1, newWidth, newHeight);
-        }
+        float[] small = Arrays.copyOfRange(logits, frame * size, (frame + 1) * size);
+        float[] stretched = PlaneFilter.resize(small, width, height, 1, newWidth, newHeight);
         return BinaryMask.where(newWidth, newHeight, new Box(0, 0, newWidth, newHeight), i -> stretched[i] > 0);
     }
 }

@@ -56,7 +56,7 @@ public final class ObjectnessNetwork {
     }
 
     /** The prediction for a frame, on a grid of so many places. */
-    public Prediction process(RgbImage frame, int rows, int columns, PlaneFilter filter) {
+    public Prediction process(RgbImage frame, int rows, int columns) {
         Outputs patches = run(frame);
         float[] embeddings = new float[EMBEDDING * rows * columns];
         // Those of the nearest patch: what lies between two embeddings is none.
@@ -69,7 +69,8 @@ public final class ObjectnessNetwork {
             embeddings[EMBEDDING * i + 1] += column;
         }
         return new Prediction(
-                filter.resize(patches.objectness(), patches.columns(), patches.rows(), 1, columns, rows), embeddings);
+                PlaneFilter.resize(patches.objectness(), patches.columns(), patches.rows(), 1, columns, rows),
+                embeddings);
     }
 
     public PatchDescriptors descriptors(RgbImage frame) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.runtime;
 
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ModelCard;
@@ -80,15 +81,12 @@ public final class ImageTensor {
         }
         int channels = source.length / (rows * columns);
         boolean shrinks = (long) height * width < (long) rows * columns;
-        try (Mat full = new Mat(rows, columns, opencv_core.CV_8UC(channels));
+        try (Mat full = PlaneFilter.mat(source, columns, rows, channels);
                 Mat target = new Mat();
                 Size size = new Size(width, height)) {
-            full.data().put(source);
             opencv_imgproc.resize(
                     full, target, size, 0, 0, shrinks ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_CUBIC);
-            byte[] pixels = new byte[channels * height * width];
-            target.data().get(pixels);
-            return pixels;
+            return PlaneFilter.bytes(target);
         }
     }
 }

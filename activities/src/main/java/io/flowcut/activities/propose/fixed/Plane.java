@@ -138,13 +138,11 @@ record Plane(int width, int height, byte[] values) {
 
     /** The radius of the largest disc in a mask. */
     double thickness() {
-        try (PlaneFilter filter = new PlaneFilter()) {
-            float most = 0;
-            for (float depth : filter.depth(values, width, height)) {
-                most = Math.max(most, depth);
-            }
-            return most;
+        float most = 0;
+        for (float depth : PlaneFilter.depth(values, width, height)) {
+            most = Math.max(most, depth);
         }
+        return most;
     }
 
     /** The caller closes it. */

@@ -44,15 +44,13 @@ final class InstanceMasks {
     private final int flowHeight;
     private final List<FlowPair> flows;
     private final InstancesConfig config;
-    private final PlaneFilter filter;
 
     /** @param flows of each frame of the shot, on the coarse grid */
-    InstanceMasks(int rows, int columns, List<FlowPair> flows, InstancesConfig config, PlaneFilter filter) {
+    InstanceMasks(int rows, int columns, List<FlowPair> flows, InstancesConfig config) {
         this.config = config;
         this.rows = rows;
         this.columns = columns;
         this.flows = flows;
-        this.filter = filter;
         FlowField grid = flows.get(0).forward().orElseThrow();
         flowWidth = grid.width();
         flowHeight = grid.height();
@@ -66,7 +64,7 @@ final class InstanceMasks {
      */
     List<List<FrameObject>> process(float[][] values, List<Evidence> evidence, List<FrameTokens> tokens, int first) {
         float[][] cells = new float[values.length][];
-        Arrays.setAll(cells, t -> filter.resize(foreground(values[t]), columns, rows, 1, flowWidth, flowHeight));
+        Arrays.setAll(cells, t -> PlaneFilter.resize(foreground(values[t]), columns, rows, 1, flowWidth, flowHeight));
         List<Trajectory> points = new PointTracker(flowWidth, flowHeight).process(cells, flows, evidence);
         List<List<Trajectory>> instances =
                 new InstanceGraph(new InstanceEmbeddings(tokens, flowWidth, flowHeight), config).process(points);
@@ -91,7 +89,8 @@ final class InstanceMasks {
         List<List<FrameObject>> masks = new ArrayList<>();
         for (int t = 0; t < values.length; t++) {
             FrameTokens frame = tokens.get(t);
-            float[] moving = filter.resize(evidence.get(t).moving(), frame.columns(), frame.rows(), 1, columns, rows);
+            float[] moving =
+                    PlaneFilter.resize(evidence.get(t).moving(), frame.columns(), frame.rows(), 1, columns, rows);
             int[] owners = owners(values[t], seen.get(t), weights, t);
             masks.add(masks(values[t], moving, owners, dropped, first));
         }

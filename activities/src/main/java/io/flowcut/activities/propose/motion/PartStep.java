@@ -2,7 +2,6 @@ package io.flowcut.activities.propose.motion;
 
 import io.flowcut.activities.base.step.FrameStep;
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.ProposalCodec;
@@ -84,27 +83,24 @@ final class PartStep implements FrameStep<PartStep.Input> {
 
     @Override
     public List<byte[]> compute(List<Input> inputs) {
-        try (PlaneFilter filter = new PlaneFilter()) {
-            return inputs.stream().map(part -> record(part, filter)).toList();
-        }
+        return inputs.stream().map(this::record).toList();
     }
 
-    private byte[] record(Input part, PlaneFilter filter) {
+    private byte[] record(Input part) {
         List<FrameTokens> tokens = part.tokens();
         int height = Background.FINER * tokens.get(0).rows();
         int width = Background.FINER * tokens.get(0).columns();
-        Optional<ShotForeground> found = ShotForeground.of(
-                part.flows(), tokens, part.background(), config, filter, () -> passed.accept(tokens.size()));
+        Optional<ShotForeground> found =
+                ShotForeground.of(part.flows(), tokens, part.background(), config, () -> passed.accept(tokens.size()));
         if (found.isEmpty()) {
             // It was read, and its motion measured.
             passed.accept((STAGES - 2) * tokens.size());
             return pack(width, height, Collections.nCopies(tokens.size(), List.of()));
         }
         ShotForeground shot = found.get();
-        float[][] objects =
-                config.uses(Part.FUSION) ? fusion.process(shot, part.flows(), tokens, filter) : shot.objects();
+        float[][] objects = config.uses(Part.FUSION) ? fusion.process(shot, part.flows(), tokens) : shot.objects();
         passed.accept(tokens.size());
-        List<List<FrameObject>> masks = new InstanceMasks(height, width, part.flows(), config, filter)
+        List<List<FrameObject>> masks = new InstanceMasks(height, width, part.flows(), config)
                 .process(objects, shot.scores().evidence(), tokens, part.first());
         passed.accept(tokens.size());
         return pack(width, height, masks);

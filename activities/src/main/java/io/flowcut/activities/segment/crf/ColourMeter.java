@@ -1,11 +1,10 @@
 package io.flowcut.activities.segment.crf;
 
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.ColourHistogram;
 import io.flowcut.workflows.video.Box;
-import org.bytedeco.javacpp.BytePointer;
-import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 
@@ -15,14 +14,11 @@ public final class ColourMeter {
 
     /** Three bytes for each pixel of a box. */
     public static byte[] lab(RgbImage image, Box box) {
-        byte[] colours = box.cut(image.pixels(), image.width(), 3);
-        try (BytePointer pixels = new BytePointer(colours);
-                Mat source = new Mat(box.height(), box.width(), opencv_core.CV_8UC3, pixels);
+        try (Mat source = PlaneFilter.mat(image.cut(box).pixels(), box.width(), box.height(), 3);
                 Mat target = new Mat()) {
             opencv_imgproc.cvtColor(source, target, opencv_imgproc.COLOR_RGB2Lab);
-            target.data().get(colours);
+            return PlaneFilter.bytes(target);
         }
-        return colours;
     }
 
     /** The colours of a mask of the image's size, which is not empty. */

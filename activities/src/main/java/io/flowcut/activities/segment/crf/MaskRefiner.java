@@ -63,24 +63,22 @@ public final class MaskRefiner {
      */
     public List<FrameObject> process(RgbImage frame, List<FrameObject> proposals) {
         FrameSize size = workingSize(frame);
-        try (PlaneFilter filter = new PlaneFilter()) {
-            List<Candidate> candidates = new ArrayList<>();
-            List<BinaryMask> likely = new ArrayList<>();
-            for (FrameObject proposal : proposals) {
-                if (proposal.score() > config.minScore()) {
-                    float[] soft = filter.resize(proposal.mask().decode(), size.width(), size.height());
-                    BinaryMask mask = BinaryMask.likely(soft, size.width(), size.height());
-                    if (mask.box().isPresent()) {
-                        candidates.add(new Candidate(proposal, soft));
-                        likely.add(mask);
-                    }
+        List<Candidate> candidates = new ArrayList<>();
+        List<BinaryMask> likely = new ArrayList<>();
+        for (FrameObject proposal : proposals) {
+            if (proposal.score() > config.minScore()) {
+                float[] soft = PlaneFilter.resize(proposal.mask().decode(), size.width(), size.height());
+                BinaryMask mask = BinaryMask.likely(soft, size.width(), size.height());
+                if (mask.box().isPresent()) {
+                    candidates.add(new Candidate(proposal, soft));
+                    likely.add(mask);
                 }
             }
-            if (config.enabled() && !candidates.isEmpty()) {
-                candidates = refine(frame.resized(size.width(), size.height()), candidates, likely);
-            }
-            return assign(frame, size, candidates, filter);
         }
+        if (config.enabled() && !candidates.isEmpty()) {
+            candidates = refine(frame.resized(size.width(), size.height()), candidates, likely);
+        }
+        return assign(frame, size, candidates);
     }
 
     /** The frame's own size, or one that is reduced until the longer side is {@code crf.maxSide}. */
@@ -104,7 +102,7 @@ public final class MaskRefiner {
     }
 
     /** Gives each pixel of the frame to one mask; works on one mask at a time, since frames may be large. */
-    private List<FrameObject> assign(RgbImage frame, FrameSize size, List<Candidate> candidates, PlaneFilter filter) {
+    private List<FrameObject> assign(RgbImage frame, FrameSize size, List<Candidate> candidates) {
         if (candidates.isEmpty()) {
             return List.of();
         }
@@ -117,7 +115,7 @@ public final class MaskRefiner {
         for (Candidate candidate : candidates) {
             float[] probability = candidate.probability();
             if (size.width() != width || size.height() != height) {
-                probability = filter.resize(probability, size.width(), size.height(), 1, width, height);
+                probability = PlaneFilter.resize(probability, size.width(), size.height(), 1, width, height);
             }
             BinaryMask mask = BinaryMask.likely(probability, width, height);
             mask.fillHoles();

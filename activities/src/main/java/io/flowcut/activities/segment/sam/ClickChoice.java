@@ -1,6 +1,5 @@
 package io.flowcut.activities.segment.sam;
 
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.BinaryMask;
@@ -222,11 +221,9 @@ final class ClickChoice {
     }
 
     private static List<Point> maskPoints(Rle mask) {
-        try (PlaneFilter filter = new PlaneFilter()) {
-            return MaskPrompts.points(mask.decode(), filter).stream()
-                    .map(point -> new Point(point[0], point[1], /* on= */ true))
-                    .toList();
-        }
+        return MaskPrompts.points(mask.decode()).stream()
+                .map(point -> new Point(point[0], point[1], /* on= */ true))
+                .toList();
     }
 
     private Point point(Crop crop, Click click) {

@@ -31,12 +31,12 @@ final class MaskPrompts {
      *
      * @param mask at the size of SAM's logits
      */
-    static List<Weighted> of(BinaryMask mask, PlaneFilter filter) {
+    static List<Weighted> of(BinaryMask mask) {
         Optional<Box> box = mask.box();
         if (box.isEmpty()) {
             return List.of();
         }
-        List<float[]> points = points(mask, filter);
+        List<float[]> points = points(mask);
         List<Weighted> prompts = new ArrayList<>();
         points.forEach(point -> prompts.add(new Weighted(Prompt.point(point[0], point[1]), 1.0 / points.size())));
         prompts.add(new Weighted(in(box.get(), List.of()), BOX_VOTES));
@@ -55,9 +55,9 @@ final class MaskPrompts {
     }
 
     /** The deepest point first. Each one clears about its share of the mask, so that they cover it evenly. */
-    static List<float[]> points(BinaryMask mask, PlaneFilter filter) {
+    static List<float[]> points(BinaryMask mask) {
         int side = mask.width();
-        float[] depth = filter.depth(mask.pixels(), side, side);
+        float[] depth = PlaneFilter.depth(mask.pixels(), side, side);
         double reach = Math.max(3, 0.9 * Math.sqrt(mask.area() / (double) POINTS));
         List<float[]> points = new ArrayList<>();
         while (points.size() < POINTS) {

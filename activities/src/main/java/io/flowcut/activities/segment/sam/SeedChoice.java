@@ -1,7 +1,6 @@
 package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.flow.Median;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
@@ -80,10 +79,7 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
         Rle mask = crop.cut(prompt.mask(), segmenter.logits());
         ProposalVote vote =
                 new ProposalVote(mask, crop.cut(foreground, segmenter.logits()).decode());
-        try (PlaneFilter filter = new PlaneFilter()) {
-            MaskPrompts.of(mask.decode(), filter)
-                    .forEach(one -> vote.add(segmenter.propose(crop, one.prompt()), one.votes()));
-        }
+        MaskPrompts.of(mask.decode()).forEach(one -> vote.add(segmenter.propose(crop, one.prompt()), one.votes()));
         return new Probe(crop, vote);
     }
 

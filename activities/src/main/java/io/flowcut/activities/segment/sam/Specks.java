@@ -30,21 +30,19 @@ final class Specks {
         Box box = whole.box();
         BinaryMask mask = whole.decode();
         byte[] inside = mask.cut(box).pixels();
-        try (PlaneFilter filter = new PlaneFilter()) {
-            float[] depth = filter.depth(inside, box.width(), box.height());
-            int margin = (int) radius + 2;
-            int width = box.width() + 2 * margin;
-            // The margin keeps the border of the plane from counting as a part of the core.
-            byte[] outsideCore = new byte[width * (box.height() + 2 * margin)];
-            Arrays.fill(outsideCore, (byte) 1);
-            IntUnaryOperator place = i -> (i / box.width() + margin) * width + i % box.width() + margin;
-            for (int i = 0; i < inside.length; i++) {
-                outsideCore[place.applyAsInt(i)] = (byte) (depth[i] > radius ? 0 : 1);
-            }
-            float[] away = filter.depth(outsideCore, width, box.height() + 2 * margin);
-            for (int i = 0; i < inside.length; i++) {
-                inside[i] = away[place.applyAsInt(i)] <= radius + 1 ? inside[i] : 0;
-            }
+        float[] depth = PlaneFilter.depth(inside, box.width(), box.height());
+        int margin = (int) radius + 2;
+        int width = box.width() + 2 * margin;
+        // The margin keeps the border of the plane from counting as a part of the core.
+        byte[] outsideCore = new byte[width * (box.height() + 2 * margin)];
+        Arrays.fill(outsideCore, (byte) 1);
+        IntUnaryOperator place = i -> (i / box.width() + margin) * width + i % box.width() + margin;
+        for (int i = 0; i < inside.length; i++) {
+            outsideCore[place.applyAsInt(i)] = (byte) (depth[i] > radius ? 0 : 1);
+        }
+        float[] away = PlaneFilter.depth(outsideCore, width, box.height() + 2 * margin);
+        for (int i = 0; i < inside.length; i++) {
+            inside[i] = away[place.applyAsInt(i)] <= radius + 1 ? inside[i] : 0;
         }
         box.paste(inside, mask.pixels(), mask.width());
         forSmallRegions(mask, PIECE * mask.area(), pixel -> mask.pixels()[pixel] = 0);
@@ -64,16 +62,14 @@ final class Specks {
 
     private static void forSmallRegions(BinaryMask mask, double small, IntConsumer visitor) {
         mask.box().ifPresent(box -> {
-            try (PlaneFilter filter = new PlaneFilter()) {
-                int[] regions = filter.regions(mask.cut(box).pixels(), box.width(), box.height());
-                int[] areas = new int[regions.length + 1];
-                for (int region : regions) {
-                    areas[region]++;
-                }
-                for (int i = 0; i < regions.length; i++) {
-                    if (regions[i] > 0 && areas[regions[i]] < small) {
-                        visitor.accept((box.top() + i / box.width()) * mask.width() + box.left() + i % box.width());
-                    }
+            int[] regions = PlaneFilter.regions(mask.cut(box).pixels(), box.width(), box.height());
+            int[] areas = new int[regions.length + 1];
+            for (int region : regions) {
+                areas[region]++;
+            }
+            for (int i = 0; i < regions.length; i++) {
+                if (regions[i] > 0 && areas[regions[i]] < small) {
+                    visitor.accept((box.top() + i / box.width()) * mask.width() + box.left() + i % box.width());
                 }
             }
         });

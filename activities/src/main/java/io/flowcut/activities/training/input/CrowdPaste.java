@@ -73,18 +73,16 @@ final class CrowdPaste {
         if (pieces.isEmpty()) {
             return;
         }
-        try (PlaneFilter filter = new PlaneFilter()) {
-            while (random.uniform() < DISTRACTOR) {
-                distract(canvas, width, height, filter);
-            }
-            for (int groups = 1 + random.integer(MOST_GROUPS); groups > 0; groups--) {
-                group(canvas, width, height, filter);
-            }
+        while (random.uniform() < DISTRACTOR) {
+            distract(canvas, width, height);
+        }
+        for (int groups = 1 + random.integer(MOST_GROUPS); groups > 0; groups--) {
+            group(canvas, width, height);
         }
     }
 
     /** Objects of about one height, side by side on one line. */
-    private void group(ClipCanvas canvas, int width, int height, PlaneFilter filter) {
+    private void group(ClipCanvas canvas, int width, int height) {
         double usual = usualHeight(height);
         double x = random.uniform(0, width);
         double ground = random.uniform(usual / 2, height + usual / 5);
@@ -100,13 +98,13 @@ final class CrowdPaste {
             byte[] rgb = pixels(piece.donor().image(), piece.mask().box(), size);
             ColourChange.random(random, COLOUR_CHANGE).apply(rgb);
             canvas.paste(
-                    new ClipCanvas.Cutout(place, rgb, opacity(piece, size, filter), random.uniform() < 0.5),
+                    new ClipCanvas.Cutout(place, rgb, opacity(piece, size), random.uniform() < 0.5),
                     piece.label(),
                     random.uniform() < 0.5);
         }
     }
 
-    private void distract(ClipCanvas canvas, int width, int height, PlaneFilter filter) {
+    private void distract(ClipCanvas canvas, int width, int height) {
         Piece shape = choose();
         Box size = size(shape, usualHeight(height));
         Donor donor = donors.get(random.integer(donors.size()));
@@ -122,9 +120,7 @@ final class CrowdPaste {
             Box place =
                     size.moved(random.integer(width) - size.width() / 2, random.integer(height) - size.height() / 2);
             canvas.paste(
-                    new ClipCanvas.Cutout(place, image.cut(source).pixels(), opacity(shape, size, filter), false),
-                    null,
-                    true);
+                    new ClipCanvas.Cutout(place, image.cut(source).pixels(), opacity(shape, size), false), null, true);
         }
     }
 
@@ -166,7 +162,7 @@ final class CrowdPaste {
                 .process(image.cut(box).pixels());
     }
 
-    private static float[] opacity(Piece piece, Box size, PlaneFilter filter) {
-        return filter.resize(piece.mask().inside(), size.width(), size.height());
+    private static float[] opacity(Piece piece, Box size) {
+        return PlaneFilter.resize(piece.mask().inside(), size.width(), size.height());
     }
 }

@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.motion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.propose.motion.foreground.MotionEvidence;
 import io.flowcut.activities.propose.motion.foreground.PannedShot;
@@ -27,11 +26,9 @@ class InstanceMasksTest {
             }
         }
         List<FrameTokens> tokens = shot.tokens();
-        try (PlaneFilter filter = new PlaneFilter()) {
-            return new InstanceMasks(height, width, shot.cells(), config, filter)
-                    .process(values, new MotionEvidence(filter).process(shot.cells(), tokens), tokens, 240)
-                    .get(2);
-        }
+        return new InstanceMasks(height, width, shot.cells(), config)
+                .process(values, MotionEvidence.of(shot.cells(), tokens), tokens, 240)
+                .get(2);
     }
 
     @Test

@@ -4,7 +4,6 @@ import static io.flowcut.activities.segment.sam.Rectangles.rectangle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.objects.Rle;
 import java.util.List;
@@ -13,11 +12,9 @@ import org.junit.jupiter.api.Test;
 class MaskPromptsTest {
     private static List<Prompt> prompts(Rle mask) {
         NativeLibraries.load();
-        try (PlaneFilter filter = new PlaneFilter()) {
-            return MaskPrompts.of(mask.decode(), filter).stream()
-                    .map(MaskPrompts.Weighted::prompt)
-                    .toList();
-        }
+        return MaskPrompts.of(mask.decode()).stream()
+                .map(MaskPrompts.Weighted::prompt)
+                .toList();
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.flowcut.activities.segment.sam;
 
 import ai.djl.Device;
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
@@ -91,10 +90,7 @@ public final class SamSizes {
         Rle expected = Rle.encode(truth.cut(crop)).resized(side / 4, side / 4);
         ImageEmbedding seen = sam.see(IMAGES.of(List.of(image), side, side));
         ProposalVote vote = new ProposalVote(expected, expected.decode());
-        try (PlaneFilter filter = new PlaneFilter()) {
-            MaskPrompts.of(expected.decode(), filter)
-                    .forEach(one -> vote.add(sam.propose(seen, one.prompt()), one.votes()));
-        }
+        MaskPrompts.of(expected.decode()).forEach(one -> vote.add(sam.propose(seen, one.prompt()), one.votes()));
         float[] logits = vote.winner().orElseThrow().logits();
         return expected.iou(Rle.encode(
                 BinaryMask.where(side / 4, side / 4, new Box(0, 0, side / 4, side / 4), pixel -> logits[pixel] > 0)));

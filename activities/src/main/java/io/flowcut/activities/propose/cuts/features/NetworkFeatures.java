@@ -27,7 +27,7 @@ import java.util.Optional;
  *
  * <p>How surely a token moves, which the quality of masks asks for, is measured by {@link ResidualMotion}, or by {@link MovingTokens} for networks to which the image of the flow says little.
  *
- * <p>Not thread-safe; holds the model, and native memory, until {@link #close()}.
+ * <p>Not thread-safe; holds the model until {@link #close()}.
  */
 public final class NetworkFeatures implements FeatureExtractor {
     /** To be raised when features change although model and configuration do not. */
@@ -35,8 +35,6 @@ public final class NetworkFeatures implements FeatureExtractor {
 
     private final Model<TensorNetwork> model;
     private final TokenNetwork network;
-    private final PlaneFilter filter = new PlaneFilter();
-    private final ResidualMotion residualMotion = new ResidualMotion(filter);
 
     /**
      * @param models where the model is, of the name {@code features.model}
@@ -89,14 +87,12 @@ public final class NetworkFeatures implements FeatureExtractor {
     }
 
     /** How surely each token moves. */
-    private float[] motion(FrameContext context, int rows, int columns) {
+    private static float[] motion(FrameContext context, int rows, int columns) {
         if (context.moving().isPresent()) {
             MovingTokens moving = context.moving().get();
-            return filter.resize(moving.values(), moving.columns(), moving.rows(), 1, columns, rows);
+            return PlaneFilter.resize(moving.values(), moving.columns(), moving.rows(), 1, columns, rows);
         }
-        return context.flow().isEmpty()
-                ? new float[rows * columns]
-                : residualMotion.process(context.flow(), rows, columns);
+        return context.flow().isEmpty() ? new float[rows * columns] : ResidualMotion.of(context.flow(), rows, columns);
     }
 
     private static Optional<FlowField> flow(FrameContext context) {
@@ -134,7 +130,6 @@ public final class NetworkFeatures implements FeatureExtractor {
 
     @Override
     public void close() {
-        filter.close();
         model.close();
     }
 }

@@ -28,18 +28,13 @@ final class ResidualMotion {
 
     private static final double MOVING_FULLY = 6;
 
-    private final PlaneFilter filter;
-    private final CameraMotion cameraMotion = new CameraMotion();
-
-    ResidualMotion(PlaneFilter filter) {
-        this.filter = filter;
-    }
+    private ResidualMotion() {}
 
     /**
      * @param flow to one side at least
      * @return a number from 0 to 1 for each token of a grid laid over the frame
      */
-    float[] process(FlowPair flow, int rows, int columns) {
+    static float[] of(FlowPair flow, int rows, int columns) {
         Optional<FlowField> other = flow.forward().isPresent() ? flow.backward() : Optional.empty();
         FlowField one = flow.forward().or(flow::backward).orElseThrow();
         float[] residual = residual(one);
@@ -49,7 +44,7 @@ final class ResidualMotion {
                 residual[i] = (float) Math.sqrt((double) residual[i] * second[i]);
             }
         }
-        float[] moving = filter.resize(residual, one.width(), one.height(), 1, columns, rows);
+        float[] moving = PlaneFilter.resize(residual, one.width(), one.height(), 1, columns, rows);
         float[] sorted = moving.clone();
         Arrays.sort(sorted);
         double noise = Math.max(
@@ -64,16 +59,15 @@ final class ResidualMotion {
     }
 
     /** Distance of each pixel from where the camera's motion alone would take it. */
-    private float[] residual(FlowField flow) {
-        Homography camera = cameraMotion.process(flow);
+    private static float[] residual(FlowField flow) {
+        Homography camera = CameraMotion.of(flow);
         float[] vectors = flow.vectors();
         float[] residual = new float[vectors.length / 2];
         for (int i = 0; i < residual.length; i++) {
             int x = i % flow.width();
             int y = i / flow.width();
-            double scale = camera.scale(x, y);
-            residual[i] = (float) Math.hypot(
-                    x + vectors[2 * i] - camera.x(x, y, scale), y + vectors[2 * i + 1] - camera.y(x, y, scale));
+            residual[i] =
+                    (float) Math.hypot(x + vectors[2 * i] - camera.x(x, y), y + vectors[2 * i + 1] - camera.y(x, y));
         }
         return residual;
     }

@@ -46,11 +46,9 @@ record Bipartition(byte[] foreground, boolean complemented, int seed, byte[] com
 
     private static byte[] component(byte[] foreground, int rows, int columns, int seed) {
         byte[] component = new byte[foreground.length];
-        try (PlaneFilter filter = new PlaneFilter()) {
-            int[] regions = filter.regions(foreground, columns, rows);
-            for (int i = 0; i < regions.length; i++) {
-                component[i] = (byte) (regions[i] > 0 && regions[i] == regions[seed] ? 1 : 0);
-            }
+        int[] regions = PlaneFilter.regions(foreground, columns, rows);
+        for (int i = 0; i < regions.length; i++) {
+            component[i] = (byte) (regions[i] > 0 && regions[i] == regions[seed] ? 1 : 0);
         }
         return component;
     }

@@ -70,18 +70,12 @@ public final class Background {
             opencv_imgproc.cvtColor(picture, picture, opencv_imgproc.COLOR_RGB2Lab);
             if (pictures.size() % EVERY == 0) {
                 opencv_imgproc.erode(picture, around, square);
-                least.add(bytes(around));
+                least.add(PlaneFilter.bytes(around));
                 opencv_imgproc.dilate(picture, around, square);
-                greatest.add(bytes(around));
+                greatest.add(PlaneFilter.bytes(around));
             }
-            pictures.add(bytes(picture));
+            pictures.add(PlaneFilter.bytes(picture));
         }
-    }
-
-    private byte[] bytes(Mat picture) {
-        byte[] bytes = new byte[3 * width * height];
-        picture.data().get(bytes);
-        return bytes;
     }
 
     /** How alike a pixel of a frame is to a pixel of every sixth image. */
@@ -135,7 +129,7 @@ public final class Background {
      *
      * @return empty where there is no such frame, or the camera's way to it is not known
      */
-    Optional<float[]> difference(int frame, int other, List<Evidence> evidence, FlowField grid, PlaneFilter filter) {
+    Optional<float[]> difference(int frame, int other, List<Evidence> evidence, FlowField grid) {
         if (other < 0 || other >= pictures.size()) {
             return Optional.empty();
         }
@@ -147,7 +141,8 @@ public final class Background {
         }
         return way.map(known ->
                         new Homography(new double[] {1, 0, -0.5, 0, 1, -0.5, 0, 0, 1}).after(inPixels(known, grid)))
-                .map(map -> filter.difference(pictures.get(frame), pictures.get(other), map.values(), width, height));
+                .map(map ->
+                        PlaneFilter.difference(pictures.get(frame), pictures.get(other), map.values(), width, height));
     }
 
     /** What the appearance of the pixels adds to an object, by how alike their places are now and usually. */

@@ -36,30 +36,30 @@ final class Cues {
     private final float usualSpeed;
 
     /** @param flows of each frame, on the coarse grid */
-    Cues(ShotForeground shot, List<FlowPair> flows, List<FrameTokens> tokens, PlaneFilter filter) {
+    Cues(ShotForeground shot, List<FlowPair> flows, List<FrameTokens> tokens) {
         this.shot = shot;
         grid = flows.get(0).forward().orElseThrow();
         along = new AlongFlow(flows);
-        colours = new ShotColours(shot.background().pictures(), shot.objects(), shot.width(), shot.height(), filter);
-        objectness = along.carry(t -> onGrid(tokens.get(t).objectness(), filter), OBJECTNESS_FADING, 1);
+        colours = new ShotColours(shot.background().pictures(), shot.objects(), shot.width(), shot.height());
+        objectness = along.carry(t -> onGrid(tokens.get(t).objectness()), OBJECTNESS_FADING, 1);
         foundBeside = along.carry(
-                t -> filter.resize(shot.objects()[t], shot.width(), shot.height(), 1, grid.width(), grid.height()),
+                t -> PlaneFilter.resize(shot.objects()[t], shot.width(), shot.height(), 1, grid.width(), grid.height()),
                 FOUND_FADING,
                 0);
-        usualSpeed = usualSpeed(filter);
+        usualSpeed = usualSpeed();
     }
 
-    private float[] onGrid(float[] tokens, PlaneFilter filter) {
+    private float[] onGrid(float[] tokens) {
         return tokens.length == 0
                 ? tokens
-                : filter.resize(tokens, shot.columns(), shot.rows(), 1, grid.width(), grid.height());
+                : PlaneFilter.resize(tokens, shot.columns(), shot.rows(), 1, grid.width(), grid.height());
     }
 
-    private float usualSpeed(PlaneFilter filter) {
+    private float usualSpeed() {
         double sum = 0;
         double weights = Double.MIN_NORMAL;
         for (Evidence frame : shot.scores().evidence()) {
-            float[] moving = onGrid(frame.moving(), filter);
+            float[] moving = onGrid(frame.moving());
             float[] speeds = speeds(frame);
             for (int i = 0; i < speeds.length; i++) {
                 sum += moving[i] * moving[i] * speeds[i];
@@ -81,20 +81,20 @@ final class Cues {
     }
 
     /** The planes of a frame, with numbers from -1 to 1. {@code tools/models/fusion.py} names them in this order. */
-    List<float[]> of(int frame, PlaneFilter filter) {
+    List<float[]> of(int frame) {
         Evidence evidence = shot.scores().evidence().get(frame);
         List<float[]> planes = new ArrayList<>();
         planes.add(scaled(shot.objects()[frame], 2, -1));
-        planes.add(scaled(shot.ofGraph(frame, filter), 4 / 3f, -1));
+        planes.add(scaled(shot.ofGraph(frame), 4 / 3f, -1));
         planes.add(shot.behind()[frame]);
-        planes.add(filter.resize(evidence.moving(), shot.columns(), shot.rows(), 1, shot.width(), shot.height()));
-        planes.add(inPixels(shares(speeds(evidence), usualSpeed), filter));
-        planes.add(inPixels(along.followed(frame), filter));
-        planes.add(inPixels(foundBeside[frame], filter));
-        planes.add(objectness(frame, filter));
+        planes.add(PlaneFilter.resize(evidence.moving(), shot.columns(), shot.rows(), 1, shot.width(), shot.height()));
+        planes.add(inPixels(shares(speeds(evidence), usualSpeed)));
+        planes.add(inPixels(along.followed(frame)));
+        planes.add(inPixels(foundBeside[frame]));
+        planes.add(objectness(frame));
         planes.add(colours.of(frame));
         for (int away : BESIDE) {
-            planes.addAll(differences(frame, away, filter));
+            planes.addAll(differences(frame, away));
         }
         byte[] picture = shot.background().pictures().get(frame);
         for (int channel = 0; channel < LEVELS.length; channel++) {
@@ -108,25 +108,25 @@ final class Cues {
     }
 
     /** How much each pixel of a frame looks like an object, from -1 to 1; 0 where the flow brings no objectness. */
-    float[] objectness(int frame, PlaneFilter filter) {
-        return inPixels(objectness[frame], filter);
+    float[] objectness(int frame) {
+        return inPixels(objectness[frame]);
     }
 
     /** The speed of each pixel against the camera, in cells a frame. */
-    float[] speed(int frame, PlaneFilter filter) {
-        return inPixels(speeds(shot.scores().evidence().get(frame)), filter);
+    float[] speed(int frame) {
+        return inPixels(speeds(shot.scores().evidence().get(frame)));
     }
 
-    private float[] inPixels(float[] cells, PlaneFilter filter) {
-        return filter.resize(cells, grid.width(), grid.height(), 1, shot.width(), shot.height());
+    private float[] inPixels(float[] cells) {
+        return PlaneFilter.resize(cells, grid.width(), grid.height(), 1, shot.width(), shot.height());
     }
 
     /** The smaller and the larger difference from the images so far away: an object has both, the ground that it uncovers one. */
-    private List<float[]> differences(int frame, int away, PlaneFilter filter) {
+    private List<float[]> differences(int frame, int away) {
         List<float[]> sides = new ArrayList<>();
         for (int other : new int[] {frame - away, frame + away}) {
             shot.background()
-                    .difference(frame, other, shot.scores().evidence(), grid, filter)
+                    .difference(frame, other, shot.scores().evidence(), grid)
                     .ifPresent(side -> sides.add(shares(side, DIFFERENCE)));
         }
         float[] smaller = new float[shot.width() * shot.height()];

@@ -3,7 +3,9 @@ package io.flowcut.activities.propose.motion.foreground;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.fusion.FusionNetwork;
+import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.shots.FrameTokens;
+import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -14,7 +16,7 @@ import java.util.stream.IntStream;
  * frames, so it cannot tell a man who waits from a statue. The rules know the whole shot: what they found stays where it stands still,
  * and a region goes that stands still and is the network's alone. Thread-safe.
  */
-public final class Fusion {
+public record Fusion(FusionNetwork network) {
     /** Speeds against the camera, in cells a frame, up to which a pixel stands still, and from which it moves. */
     private static final float STILL = 0.1f;
 
@@ -24,23 +26,17 @@ public final class Fusion {
     /** Share of a region that has to move, or be found by the rules. */
     private static final float BACKED = 0.25f;
 
-    private final FusionNetwork network;
-
-    public Fusion(FusionNetwork network) {
-        this.network = network;
-    }
-
     /**
      * How surely each pixel of each frame is an object, from 0 to 1.
      *
      * @param flows of each frame, on the coarse grid
      */
-    public float[][] process(ShotForeground shot, List<FlowPair> flows, List<FrameTokens> tokens, PlaneFilter filter) {
+    public float[][] process(ShotForeground shot, List<FlowPair> flows, List<FrameTokens> tokens) {
         // The network learned with objectness. By motion alone, and in a shot too short to be asked, the rules decide.
         if (tokens.stream().allMatch(frame -> frame.objectness().length == 0)) {
             return shot.objects();
         }
-        Cues cues = new Cues(shot, flows, tokens, filter);
+        Cues cues = new Cues(shot, flows, tokens);
         return IntStream.range(0, tokens.size())
                 .parallel()
                 .mapToObj(t -> decide(shot, cues, t))
@@ -48,28 +44,21 @@ public final class Fusion {
     }
 
     private float[] decide(ShotForeground shot, Cues cues, int frame) {
-        try (PlaneFilter filter = new PlaneFilter()) {
-            List<float[]> planes = cues.of(frame, filter);
-            float[] objects = network.process(planes, shot.width(), shot.height());
-            float[] found = shot.objects()[frame];
-            float[] speed = cues.speed(frame, filter);
-            float[] objectness = cues.objectness(frame, filter);
-            for (int i = 0; i < objects.length; i++) {
-                float still = Math.min(1, (MOVING - speed[i]) / (MOVING - STILL));
-                objects[i] = Math.max(objects[i], Math.min(still, found[i] + GAINED * Math.max(0, objectness[i])));
-            }
-            int[] regions = filter.regions(above(objects), shot.width(), shot.height());
-            dropUnbacked(objects, regions, i -> found[i] > 0.5f || speed[i] > MOVING);
-            return objects;
+        List<float[]> planes = cues.of(frame);
+        float[] objects = network.process(planes, shot.width(), shot.height());
+        float[] found = shot.objects()[frame];
+        float[] speed = cues.speed(frame);
+        float[] objectness = cues.objectness(frame);
+        for (int i = 0; i < objects.length; i++) {
+            float still = Math.min(1, (MOVING - speed[i]) / (MOVING - STILL));
+            objects[i] = Math.max(objects[i], Math.min(still, found[i] + GAINED * Math.max(0, objectness[i])));
         }
-    }
-
-    private static byte[] above(float[] objects) {
-        byte[] inside = new byte[objects.length];
-        for (int i = 0; i < inside.length; i++) {
-            inside[i] = (byte) (objects[i] > 0.5f ? 1 : 0);
-        }
-        return inside;
+        Box all = new Box(0, 0, shot.width(), shot.height());
+        byte[] inside = BinaryMask.where(all.width(), all.height(), all, i -> objects[i] > 0.5f)
+                .pixels();
+        int[] regions = PlaneFilter.regions(inside, shot.width(), shot.height());
+        dropUnbacked(objects, regions, i -> found[i] > 0.5f || speed[i] > MOVING);
+        return objects;
     }
 
     /** Takes the regions out of which too few pixels are backed. */

@@ -48,12 +48,7 @@ public final class MotionEvidence {
     private static final double GROUND_FROM = 0.2;
     private static final double GROUND_FULLY = 0.5;
 
-    private final PlaneFilter filter;
-    private final CameraMotion cameraMotion = new CameraMotion();
-
-    public MotionEvidence(PlaneFilter filter) {
-        this.filter = filter;
-    }
+    private MotionEvidence() {}
 
     /**
      * The flow of a frame to one side.
@@ -85,7 +80,7 @@ public final class MotionEvidence {
      * @param flows flow of each frame of the shot on the coarse grid, in cells
      * @param tokens tokens of each frame, all on the same grid
      */
-    public List<Evidence> process(List<FlowPair> flows, List<FrameTokens> tokens) {
+    public static List<Evidence> of(List<FlowPair> flows, List<FrameTokens> tokens) {
         int frames = flows.size();
         @Nullable Side[] forward = new @Nullable Side[frames];
         @Nullable Side[] backward = new @Nullable Side[frames];
@@ -132,7 +127,7 @@ public final class MotionEvidence {
         return new FlowField(size.width(), size.height(), vectors);
     }
 
-    private Side side(FlowField flow, FlowField back) {
+    private static Side side(FlowField flow, FlowField back) {
         int width = flow.width();
         int height = flow.height();
         int cells = width * height;
@@ -155,18 +150,9 @@ public final class MotionEvidence {
                 trust += trusted[i] ? 1 : 0;
             }
         }
-        Homography camera = trust < FEWEST_TRUSTED
-                ? Homography.IDENTITY
-                : cameraMotion.process(flow, (x, y) -> trusted[y * width + x]);
-        float[] residual = new float[2 * cells];
-        for (int y = 0, i = 0; y < height; y++) {
-            for (int x = 0; x < width; x++, i++) {
-                double scale = camera.scale(x, y);
-                residual[2 * i] = (float) (x + vectors[2 * i] - camera.x(x, y, scale));
-                residual[2 * i + 1] = (float) (y + vectors[2 * i + 1] - camera.y(x, y, scale));
-            }
-        }
-        return new Side(flow, camera, residual, error);
+        Homography camera =
+                trust < FEWEST_TRUSTED ? Homography.IDENTITY : CameraMotion.of(flow, (x, y) -> trusted[y * width + x]);
+        return new Side(flow, camera, camera.residual(flow), error);
     }
 
     private static @Nullable Path follow(@Nullable Side[] sides, int frame, int step) {
@@ -223,14 +209,14 @@ public final class MotionEvidence {
         return step(along, ALONG_FROM, ALONG_FULLY) * step(ground / own, GROUND_FROM, GROUND_FULLY);
     }
 
-    private float[] moving(Path one, Path other, int width, int height, FrameTokens frame) {
+    private static float[] moving(Path one, Path other, int width, int height, FrameTokens frame) {
         float unit = REFERENCE_WIDTH / Math.max(width, height);
         float[] motion = join(one, other, Path::motion, unit);
         float[] error = join(one, other, Path::error, unit);
-        motion = filter.resize(motion, width, height, 1, frame.columns(), frame.rows());
-        error = filter.resize(error, width, height, 1, frame.columns(), frame.rows());
+        motion = PlaneFilter.resize(motion, width, height, 1, frame.columns(), frame.rows());
+        error = PlaneFilter.resize(error, width, height, 1, frame.columns(), frame.rows());
         float[] near = join(one, other, Path::near, 1);
-        near = filter.resize(near, width, height, 1, frame.columns(), frame.rows());
+        near = PlaneFilter.resize(near, width, height, 1, frame.columns(), frame.rows());
         float[] evidence = new float[motion.length];
         for (int i = 0; i < evidence.length; i++) {
             double ratio = motion[i] / (NOISE + error[i]);

@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.motion.foreground;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.shots.ShotChanges;
 import io.flowcut.workflows.config.InstancesConfig;
@@ -39,18 +38,16 @@ public record MovingTokens(int rows, int columns, float[] values) {
         }
         List<Integer> shots = changes.finish();
         List<MovingTokens> moving = new ArrayList<>(frames);
-        try (PlaneFilter filter = new PlaneFilter()) {
-            for (int shot = 0; shot < shots.size(); shot++) {
-                int first = shots.get(shot);
-                int end = shot + 1 < shots.size() ? shots.get(shot + 1) : frames;
-                moving.addAll(ofShot(flows.subList(first, end), pictures.subList(first, end), filter));
-            }
+        for (int shot = 0; shot < shots.size(); shot++) {
+            int first = shots.get(shot);
+            int end = shot + 1 < shots.size() ? shots.get(shot + 1) : frames;
+            moving.addAll(ofShot(flows.subList(first, end), pictures.subList(first, end)));
         }
         return moving;
     }
 
-    private static List<MovingTokens> ofShot(List<FlowPair> flows, List<FrameTokens> pictures, PlaneFilter filter) {
-        Optional<TokenScores> scores = TokenScores.of(flows, pictures, InstancesConfig.DEFAULT, filter, () -> {});
+    private static List<MovingTokens> ofShot(List<FlowPair> flows, List<FrameTokens> pictures) {
+        Optional<TokenScores> scores = TokenScores.of(flows, pictures, InstancesConfig.DEFAULT, () -> {});
         List<MovingTokens> moving = new ArrayList<>(pictures.size());
         for (int t = 0; t < pictures.size(); t++) {
             FrameTokens frame = pictures.get(t);

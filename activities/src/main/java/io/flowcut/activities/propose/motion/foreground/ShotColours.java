@@ -28,7 +28,7 @@ final class ShotColours {
      * @param pictures in Lab
      * @param objects by frame and pixel: above 0.5 is an object
      */
-    ShotColours(List<byte[]> pictures, float[][] objects, int width, int height, PlaneFilter filter) {
+    ShotColours(List<byte[]> pictures, float[][] objects, int width, int height) {
         this.pictures = pictures;
         counts = new int[objects.length][2 * BINS];
         float[] inside = new float[width * height];
@@ -36,7 +36,7 @@ final class ShotColours {
             for (int i = 0; i < inside.length; i++) {
                 inside[i] = objects[t][i] > 0.5f ? 1 : 0;
             }
-            float[] around = filter.blur(inside, width, height, 1, AROUND);
+            float[] around = PlaneFilter.blur(inside, width, height, 1, AROUND);
             for (int i = 0; i < inside.length; i++) {
                 if (inside[i] + around[i] > NEAR) {
                     counts[t][(inside[i] > 0 ? BINS : 0) + bin(pictures.get(t), i)]++;

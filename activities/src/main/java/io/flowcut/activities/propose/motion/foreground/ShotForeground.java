@@ -29,13 +29,12 @@ public record ShotForeground(
             List<FrameTokens> tokens,
             Background background,
             InstancesConfig config,
-            PlaneFilter filter,
             Runnable passed) {
-        return TokenScores.of(flows, tokens, config, filter, passed).map(scores -> {
+        return TokenScores.of(flows, tokens, config, passed).map(scores -> {
             FrameTokens first = tokens.get(0);
             float[][] objects = new float[tokens.size()][];
             for (int t = 0; t < objects.length; t++) {
-                objects[t] = ofGraph(scores, t, first.rows(), first.columns(), filter);
+                objects[t] = ofGraph(scores, t, first.rows(), first.columns());
             }
             float[][] behind = config.uses(Part.BACKGROUND)
                     ? background.process(
@@ -55,12 +54,12 @@ public record ShotForeground(
     }
 
     /** What the graph says of the pixels of a frame, from 0 on: above 0.5 is an object. */
-    float[] ofGraph(int frame, PlaneFilter filter) {
-        return ofGraph(scores, frame, rows, columns, filter);
+    float[] ofGraph(int frame) {
+        return ofGraph(scores, frame, rows, columns);
     }
 
-    private static float[] ofGraph(TokenScores scores, int frame, int rows, int columns, PlaneFilter filter) {
-        float[] pixels = filter.resize(
+    private static float[] ofGraph(TokenScores scores, int frame, int rows, int columns) {
+        float[] pixels = PlaneFilter.resize(
                 scores.values()[frame], columns, rows, 1, Background.FINER * columns, Background.FINER * rows);
         for (int i = 0; i < pixels.length; i++) {
             pixels[i] /= (float) (2 * scores.border());

@@ -53,7 +53,7 @@ final class ShotGraph {
     /**
      * @param shot tokens of each frame, all on the same grid
      */
-    ShotGraph(List<FrameTokens> shot, PlaneFilter filter) {
+    ShotGraph(List<FrameTokens> shot) {
         this.shot = shot;
         frames = shot.size();
         rows = shot.get(0).rows();
@@ -62,7 +62,7 @@ final class ShotGraph {
         targets = new int[frames * tokens * EDGES];
         weights = new float[targets.length];
         Arrays.fill(targets, -1);
-        float[] places = places(filter);
+        float[] places = places();
         joinNeighbours();
         joinAlike(places);
         degrees = new double[frames * tokens];
@@ -77,11 +77,11 @@ final class ShotGraph {
     }
 
     /** What tokens are compared by, {@link #LENGTH} numbers each, in units over which an edge fades. */
-    private float[] places(PlaneFilter filter) {
+    private float[] places() {
         float[] places = new float[frames * tokens * LENGTH];
         for (int t = 0, out = 0; t < frames; t++) {
             float[] colours = shot.get(t).colours();
-            float[] around = filter.blur(colours, columns, rows, FrameTokens.CHANNELS, SURROUNDINGS);
+            float[] around = PlaneFilter.blur(colours, columns, rows, FrameTokens.CHANNELS, SURROUNDINGS);
             for (int i = 0; i < tokens; i++) {
                 places[out++] = i % columns / PLACE;
                 places[out++] = i / columns / PLACE;

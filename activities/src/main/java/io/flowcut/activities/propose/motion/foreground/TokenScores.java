@@ -31,12 +31,8 @@ public record TokenScores(List<Evidence> evidence, float[][] values, double bord
      * @return empty where nothing moves
      */
     static Optional<TokenScores> of(
-            List<FlowPair> flows,
-            List<FrameTokens> tokens,
-            InstancesConfig config,
-            PlaneFilter filter,
-            Runnable passed) {
-        List<Evidence> evidence = new MotionEvidence(filter).process(flows, tokens);
+            List<FlowPair> flows, List<FrameTokens> tokens, InstancesConfig config, Runnable passed) {
+        List<Evidence> evidence = MotionEvidence.of(flows, tokens);
         passed.run();
         double sum = 0;
         for (Evidence frame : evidence) {
@@ -50,8 +46,8 @@ public record TokenScores(List<Evidence> evidence, float[][] values, double bord
         MotionAndObjectness scores =
                 new MotionAndObjectness(evidence.stream().map(Evidence::moving).toArray(float[][]::new), tokens);
         float[][] values =
-                scores.process(config.uses(Part.GRAPH) ? new ShotGraph(tokens, filter)::spread : (own, trust) -> own);
-        double border = Math.max(filter.border(values), LEAST_BORDER * scores.ofMoving(values));
+                scores.process(config.uses(Part.GRAPH) ? new ShotGraph(tokens)::spread : (own, trust) -> own);
+        double border = Math.max(PlaneFilter.border(values), LEAST_BORDER * scores.ofMoving(values));
         passed.run();
         return Optional.of(new TokenScores(evidence, values, border));
     }

@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.cuts.features;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.propose.cuts.features.MovingScene.Box;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,9 +15,7 @@ class ResidualMotionTest {
     private static final MovingScene SQUARE = new MovingScene(432, 240, 3, -1, new Box(160, 80, 64, 64, -4, 3));
 
     private static float[] moving(FlowPair flow) {
-        try (PlaneFilter filter = new PlaneFilter()) {
-            return new ResidualMotion(filter).process(flow, ROWS, COLUMNS);
-        }
+        return ResidualMotion.of(flow, ROWS, COLUMNS);
     }
 
     @ParameterizedTest

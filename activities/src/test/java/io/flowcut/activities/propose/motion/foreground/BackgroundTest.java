@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.FlowField;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.propose.motion.foreground.MotionEvidence.Evidence;
 import java.util.Arrays;
@@ -35,10 +34,7 @@ class BackgroundTest {
                 objects[frame][i] = shot.covers(frame, across, down) ? 0.3f : 0.1f;
             }
         }
-        List<Evidence> evidence;
-        try (PlaneFilter filter = new PlaneFilter()) {
-            evidence = new MotionEvidence(filter).process(shot.cells(), shot.tokens());
-        }
+        List<Evidence> evidence = MotionEvidence.of(shot.cells(), shot.tokens());
         FlowField grid = shot.cells().get(0).forward().orElseThrow();
         background.process(objects, evidence, grid);
         for (int frame = 0; frame < shot.frames(); frame++) {
@@ -52,23 +48,19 @@ class BackgroundTest {
     void aFrameDiffersFromOthersLaidOverItWhereTheObjectIsAndNotWhereTheCameraMoved() {
         PannedShot shot = new PannedShot(2, 60, 70, 80, 90, 100);
         FlowField grid = shot.cells().get(0).forward().orElseThrow();
-        try (PlaneFilter filter = new PlaneFilter()) {
-            List<Evidence> evidence = new MotionEvidence(filter).process(shot.cells(), shot.tokens());
-            for (int other : new int[] {0, 4}) {
-                float[] difference = shot.background()
-                        .difference(2, other, evidence, grid, filter)
-                        .orElseThrow();
-                assertThat(shot.means(2, difference, PannedShot.HEIGHT, PannedShot.WIDTH)[0])
-                        .isGreaterThan(10);
-                // A row above the square, without the border that the other frame does not show.
-                float[] above = Arrays.copyOfRange(difference, 20 * PannedShot.WIDTH + 5, 21 * PannedShot.WIDTH - 5);
-                for (float ground : above) {
-                    assertThat(ground).isLessThan(2);
-                }
+        List<Evidence> evidence = MotionEvidence.of(shot.cells(), shot.tokens());
+        for (int other : new int[] {0, 4}) {
+            float[] difference =
+                    shot.background().difference(2, other, evidence, grid).orElseThrow();
+            assertThat(shot.means(2, difference, PannedShot.HEIGHT, PannedShot.WIDTH)[0])
+                    .isGreaterThan(10);
+            // A row above the square, without the border that the other frame does not show.
+            float[] above = Arrays.copyOfRange(difference, 20 * PannedShot.WIDTH + 5, 21 * PannedShot.WIDTH - 5);
+            for (float ground : above) {
+                assertThat(ground).isLessThan(2);
             }
-            assertThat(shot.background().difference(2, 5, evidence, grid, filter))
-                    .isEmpty();
         }
+        assertThat(shot.background().difference(2, 5, evidence, grid)).isEmpty();
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.flowcut.activities.propose.motion.foreground;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.workflows.config.InstancesConfig;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
@@ -33,23 +32,21 @@ public final class CuesWriter {
 
     /** Writes nothing of a clip in which nothing moves: the network is not asked about such. */
     private static void write(SeenShot clip, Path file) throws IOException {
-        try (PlaneFilter filter = new PlaneFilter()) {
-            Optional<ShotForeground> shot = ShotForeground.of(
-                    clip.cells(), clip.tokens(), clip.background(), InstancesConfig.DEFAULT, filter, () -> {});
-            if (shot.isPresent()) {
-                write(shot.get(), new Cues(shot.get(), clip.cells(), clip.tokens(), filter), file, filter);
-            }
+        Optional<ShotForeground> shot =
+                ShotForeground.of(clip.cells(), clip.tokens(), clip.background(), InstancesConfig.DEFAULT, () -> {});
+        if (shot.isPresent()) {
+            write(shot.get(), new Cues(shot.get(), clip.cells(), clip.tokens()), file);
         }
     }
 
-    private static void write(ShotForeground shot, Cues cues, Path file, PlaneFilter filter) throws IOException {
+    private static void write(ShotForeground shot, Cues cues, Path file) throws IOException {
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
-            for (int size : new int[] {shot.objects().length, cues.of(0, filter).size(), shot.height(), shot.width()}) {
+            for (int size : new int[] {shot.objects().length, cues.of(0).size(), shot.height(), shot.width()}) {
                 out.writeInt(size);
             }
             byte[] bytes = new byte[shot.width() * shot.height()];
             for (int t = 0; t < shot.objects().length; t++) {
-                for (float[] plane : cues.of(t, filter)) {
+                for (float[] plane : cues.of(t)) {
                     for (int i = 0; i < bytes.length; i++) {
                         bytes[i] = (byte) Math.round(127 * plane[i]);
                     }

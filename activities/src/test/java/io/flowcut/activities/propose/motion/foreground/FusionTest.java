@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.motion.foreground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.shots.FrameTokens;
@@ -16,15 +15,11 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FusionTest {
-    @AutoClose
-    private final PlaneFilter filter = new PlaneFilter();
-
     private final Fusion fusion = new Fusion(Runtimes.FUSION);
 
     @BeforeAll
@@ -46,9 +41,9 @@ class FusionTest {
                 })
                 .toList();
         ShotForeground found = ShotForeground.of(
-                        shot.cells(), tokens, shot.background(), InstancesConfig.DEFAULT, filter, () -> {})
+                        shot.cells(), tokens, shot.background(), InstancesConfig.DEFAULT, () -> {})
                 .orElseThrow();
-        float[][] objects = fusion.process(found, shot.cells(), tokens, filter);
+        float[][] objects = fusion.process(found, shot.cells(), tokens);
         return IntStream.range(0, objects.length)
                 .mapToObj(t -> shot.means(t, objects[t], found.height(), found.width()))
                 .toList();
@@ -76,9 +71,9 @@ class FusionTest {
     void withoutObjectnessTheRulesDecide() {
         PannedShot shot = new PannedShot(2, 60, 70, 80);
         ShotForeground found = ShotForeground.of(
-                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, filter, () -> {})
+                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, () -> {})
                 .orElseThrow();
-        assertThat(fusion.process(found, shot.cells(), shot.tokens(), filter)).isSameAs(found.objects());
+        assertThat(fusion.process(found, shot.cells(), shot.tokens())).isSameAs(found.objects());
     }
 
     @Test
@@ -102,10 +97,10 @@ class FusionTest {
                 SeenShot.of(SeenShot.sorted(data.resolve("unlabelled/train")).subList(0, 24));
         List<Path> truth = SeenShot.sorted(data.resolve("unlabelled_truth/train"));
         ShotForeground found = ShotForeground.of(
-                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, filter, () -> {})
+                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, () -> {})
                 .orElseThrow();
         double byRules = overlap(found, found.objects(), truth);
-        assertThat(overlap(found, fusion.process(found, shot.cells(), shot.tokens(), filter), truth))
+        assertThat(overlap(found, fusion.process(found, shot.cells(), shot.tokens()), truth))
                 .isGreaterThan(Math.max(0.75, byRules + 0.03));
     }
 

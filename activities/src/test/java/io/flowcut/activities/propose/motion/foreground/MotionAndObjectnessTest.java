@@ -2,7 +2,6 @@ package io.flowcut.activities.propose.motion.foreground;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.shots.FrameTokens;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,10 +39,7 @@ class MotionAndObjectnessTest {
                             places(first, 0, look),
                             new float[0]));
         }
-        float[][] objects;
-        try (PlaneFilter filter = new PlaneFilter()) {
-            objects = new MotionAndObjectness(moving, tokens).process(new ShotGraph(tokens, filter)::spread);
-        }
+        float[][] objects = new MotionAndObjectness(moving, tokens).process(new ShotGraph(tokens)::spread);
         int last = moving.length - 1;
         double square = SHOT.means(last, objects[last], first.rows(), first.columns())[0];
         double sum = 0;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.propose.motion.foreground.MotionEvidence.Evidence;
 import io.flowcut.activities.shots.FrameTokens;
 import java.util.Arrays;
@@ -15,15 +14,13 @@ import org.junit.jupiter.api.Test;
 class MotionEvidenceTest {
     /** The mean evidence on the square and on the ground in a frame. */
     private static double[] evidence(PannedShot shot, List<FrameTokens> tokens, int frame) {
-        try (PlaneFilter filter = new PlaneFilter()) {
-            List<Evidence> evidence = new MotionEvidence(filter).process(shot.cells(), tokens);
-            assertThat(evidence).hasSize(shot.frames());
-            return shot.means(
-                    frame,
-                    evidence.get(frame).moving(),
-                    tokens.get(frame).rows(),
-                    tokens.get(frame).columns());
-        }
+        List<Evidence> evidence = MotionEvidence.of(shot.cells(), tokens);
+        assertThat(evidence).hasSize(shot.frames());
+        return shot.means(
+                frame,
+                evidence.get(frame).moving(),
+                tokens.get(frame).rows(),
+                tokens.get(frame).columns());
     }
 
     @Test

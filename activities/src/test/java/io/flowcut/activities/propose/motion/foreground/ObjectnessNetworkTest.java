@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.motion.foreground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
@@ -118,11 +117,7 @@ class ObjectnessNetworkTest {
         Path davis = Golden.shared().resolve("data/davis");
         RgbImage picture = Pictures.read(davis.resolve("JPEGImages/480p/bear/00010.jpg"));
         RgbImage truth = Pictures.read(davis.resolve("Annotations/480p/bear/00010.png"));
-        float[] objectness;
-        try (PlaneFilter filter = new PlaneFilter()) {
-            objectness =
-                    Runtimes.OBJECTNESS.process(picture, ROWS, COLUMNS, filter).objectness();
-        }
+        float[] objectness = Runtimes.OBJECTNESS.process(picture, ROWS, COLUMNS).objectness();
         int both = 0;
         int either = 0;
         for (int i = 0; i < objectness.length; i++) {
@@ -142,11 +137,7 @@ class ObjectnessNetworkTest {
         RgbImage picture = Pictures.read(second.resolve("JPEGImages/marple9/00000.jpg"));
         RgbImage truth = Pictures.read(second.resolve("Annotations/marple9/00000.png"));
         int rows = FrameTokens.along(picture.height(), picture.width(), picture.height(), COLUMNS);
-        float[] embeddings;
-        try (PlaneFilter filter = new PlaneFilter()) {
-            embeddings =
-                    Runtimes.OBJECTNESS.process(picture, rows, COLUMNS, filter).embeddings();
-        }
+        float[] embeddings = Runtimes.OBJECTNESS.process(picture, rows, COLUMNS).embeddings();
         // By whether both are of one woman: pairs of patches near each other, and those whose embeddings are far apart.
         int[] pairs = new int[2];
         int[] far = new int[2];

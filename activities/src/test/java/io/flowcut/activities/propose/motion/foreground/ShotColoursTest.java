@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.motion.foreground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.image.PlaneFilter;
 import org.junit.jupiter.api.Test;
 
 class ShotColoursTest {
@@ -14,11 +13,9 @@ class ShotColoursTest {
         int width = PannedShot.WIDTH;
         int height = PannedShot.HEIGHT;
         float[][] found = {shot.plane(0, height, width), shot.plane(1, height, width), new float[width * height]};
-        try (PlaneFilter filter = new PlaneFilter()) {
-            float[] says = new ShotColours(shot.background().pictures(), found, width, height, filter).of(2);
-            double[] means = shot.means(2, says, height, width);
-            assertThat(means[0]).isGreaterThan(0.9);
-            assertThat(means[1]).isLessThan(-0.9);
-        }
+        float[] says = new ShotColours(shot.background().pictures(), found, width, height).of(2);
+        double[] means = shot.means(2, says, height, width);
+        assertThat(means[0]).isGreaterThan(0.9);
+        assertThat(means[1]).isLessThan(-0.9);
     }
 }

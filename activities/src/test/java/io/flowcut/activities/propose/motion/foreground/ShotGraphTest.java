@@ -2,7 +2,6 @@ package io.flowcut.activities.propose.motion.foreground;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.shots.FrameTokens;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,9 +23,7 @@ class ShotGraphTest {
                 trust[t][i] = 0.3f + 0.7f * evidence[t][i];
             }
         }
-        try (PlaneFilter filter = new PlaneFilter()) {
-            return new ShotGraph(tokens, filter).spread(evidence, trust);
-        }
+        return new ShotGraph(tokens).spread(evidence, trust);
     }
 
     @Test
