@@ -75,6 +75,7 @@
     <commons.compress.version>1.27.1</commons.compress.version>
     <commons.lang.version>3.18.0</commons.lang.version>
     <caffeine.version>3.2.4</caffeine.version>
+    <twelvemonkeys.version>3.15.0</twelvemonkeys.version>
     <mlflow.version>2.17.2</mlflow.version>
     <tribuo.version>4.3.2</tribuo.version>
     <okhttp.version>5.3.2</okhttp.version>

@@ -52,6 +52,12 @@
       <version>${caffeine.version}</version>
     </dependency>
     <dependency>
+      <!-- OpenCV reads a TIFF stack only from memory or from its first page on. -->
+      <groupId>com.twelvemonkeys.imageio</groupId>
+      <artifactId>imageio-tiff</artifactId>
+      <version>${twelvemonkeys.version}</version>
+    </dependency>
+    <dependency>
       <!-- The protocol buffer classes of ONNX, in which trained models are written. -->
       <groupId>org.tribuo</groupId>
       <artifactId>tribuo-util-onnx</artifactId>

@@ -2,38 +2,64 @@ package io.flowcut.activities.evaluation;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.formats.benchmark.CellTracking;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.objects.Rle;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The tracks of one video held against its true masks, frame by frame. Two empty masks have an IoU of 1. Void pixels of the
  * truth count for nobody.
  */
 public final class TrackEvaluation {
-    private static final int LABELS = LabelMap.VOID;
+    private final SortedMap<Integer, Tally> objects = new TreeMap<>();
+    private final SortedMap<Integer, Tally> tracks = new TreeMap<>();
 
-    /** IoU of each object with each track, summed over the frames. Track 0 stands for no track. */
-    private final double[][] similarity = new double[LABELS][LABELS];
-    /** IoU of all objects together with each track, summed over the frames. */
-    private final double[] foreground = new double[LABELS];
+    /** All objects together, and all tracks. */
+    private final Tally anyObject = new Tally();
 
-    /** Pixels that each object shares with each track, summed over the frames. 0 stands for neither. */
-    private final long[][] pixels = new long[LABELS][LABELS];
+    private final Tally anyTrack = new Tally();
 
-    private final BitSet objects = new BitSet();
-    private final BitSet tracks = new BitSet();
-    private double allTracks;
+    /** An object or a track over the frames. */
+    private static final class Tally {
+        private final BitSet frames = new BitSet();
+        private long area;
+
+        /** By the objects that a track meets: the pixels that they share, and their IoU summed over the frames. */
+        private final Map<Tally, Long> shared = new HashMap<>();
+
+        private final Map<Tally, Double> ious = new HashMap<>();
+
+        void see(int frame, long pixels) {
+            frames.set(frame, pixels > 0);
+            area += pixels;
+        }
+
+        void meet(Tally object, long both, long ofObject, long own) {
+            if (both > 0) {
+                shared.merge(object, both, Long::sum);
+                ious.merge(object, iou(both, ofObject, own), Double::sum);
+            }
+        }
+
+        double pixelIou(Tally object) {
+            return iou(shared.getOrDefault(object, 0L), object.area, area);
+        }
+    }
+
     private int frames;
 
     /**
@@ -86,7 +112,7 @@ public final class TrackEvaluation {
     public record TrackScore(int track, double iou, boolean stray) {}
 
     /**
-     * Evaluates folders of palette PNGs whose files are named by frame. Frames without truth do not count. Truth of another
+     * Evaluates label images whose files are named by frame. Frames without truth do not count. Truth of another
      * size is brought to that of the tracks.
      *
      * @param found the tracks, as {@code flowcut label} writes them
@@ -105,16 +131,16 @@ public final class TrackEvaluation {
     public static Result of(Path truth, Optional<Path> ignored, Path found) {
         MaskFolder trueMasks = new MaskFolder(truth);
         MaskFolder foundMasks = new MaskFolder(found);
-        Map<String, Path> trueFiles = trueMasks.files();
-        Map<String, Path> foundFiles = foundMasks.files();
+        Map<String, String> foundNames = new HashMap<>();
+        foundMasks.names().forEach(name -> foundNames.put(CellTracking.numbered(name), name));
         Optional<MaskFolder> ignoredMasks = ignored.map(MaskFolder::new);
-        if (Collections.disjoint(trueFiles.keySet(), foundFiles.keySet())) {
+        if (trueMasks.names().stream().map(CellTracking::numbered).noneMatch(foundNames::containsKey)) {
             throw badInput(truth.toString(), "no file is named as a frame of " + found);
         }
         TrackEvaluation evaluation = new TrackEvaluation();
         FrameSize size = foundMasks.size();
-        trueFiles.forEach((frame, file) -> {
-            Path tracks = foundFiles.get(frame);
+        trueMasks.names().forEach(frame -> {
+            String tracks = foundNames.get(CellTracking.numbered(frame));
             if (tracks == null) {
                 throw badInput(
                         found.resolve(frame + ".png").toString(),
@@ -122,10 +148,9 @@ public final class TrackEvaluation {
             }
             LabelMap labels = foundMasks.read(tracks, size);
             LabelMap judged = ignoredMasks
-                    .flatMap(masks ->
-                            Optional.ofNullable(masks.files().get(frame)).map(masks::read))
-                    .map(places -> without(places, trueMasks.read(file), file))
-                    .orElseGet(() -> trueMasks.read(file));
+                    .filter(masks -> masks.has(frame))
+                    .map(masks -> without(masks.read(frame), trueMasks.read(frame), trueMasks.file(frame)))
+                    .orElseGet(() -> trueMasks.read(frame));
             evaluation.add(judged.resized(size.width(), size.height()), labels);
         });
         return evaluation.result();
@@ -135,43 +160,46 @@ public final class TrackEvaluation {
         if (places.width() != truth.width() || places.height() != truth.height()) {
             throw badInput(file.toString(), "the places to ignore are given at another size");
         }
-        byte[] labels = truth.labels().clone();
-        for (int i = 0; i < labels.length; i++) {
-            labels[i] = places.labels()[i] == 0 ? labels[i] : (byte) LabelMap.VOID;
-        }
-        return new LabelMap(truth.width(), truth.height(), labels);
+        return LabelMap.of(
+                truth.width(),
+                truth.height(),
+                truth.isDeep(),
+                i -> places.label(i) == 0 ? truth.label(i) : truth.voidLabel());
     }
 
     /** Takes a frame: the labels of its true objects and, at the same size, those of the tracks. */
     public void add(LabelMap truth, LabelMap found) {
-        long[][] shared = new long[LABELS][LABELS];
-        long[] objectAreas = new long[LABELS];
-        long[] trackAreas = new long[LABELS];
-        for (int i = 0; i < truth.labels().length; i++) {
-            int object = truth.labels()[i] & 0xff;
-            int track = found.labels()[i] & 0xff;
-            if (object != LabelMap.VOID) {
-                objectAreas[object]++;
-                pixels[object][track == LabelMap.VOID ? 0 : track]++;
-                if (track != 0 && track != LabelMap.VOID) {
-                    shared[object][track]++;
-                    trackAreas[track]++;
-                }
+        Map<Integer, Rle> trueMasks = truth.objects();
+        Rle unjudged = truth.mask(truth.voidLabel());
+        long trueArea = trueMasks.values().stream().mapToLong(Rle::area).sum();
+        trueMasks.forEach((label, mask) ->
+                objects.computeIfAbsent(label, none -> new Tally()).see(frames, mask.area()));
+        long foundArea = 0;
+        long onAny = 0;
+        for (Map.Entry<Integer, Rle> one : found.objects().entrySet()) {
+            Rle mask = one.getValue().without(unjudged);
+            if (mask.area() == 0) {
+                continue;
             }
-        }
-        long truthArea = Arrays.stream(objectAreas).skip(1).sum();
-        long foundArea = Arrays.stream(trackAreas).sum();
-        allTracks += iou(foundArea - Arrays.stream(shared[0]).sum(), truthArea, foundArea);
-        for (int track = 0; track < LABELS; track++) {
-            foreground[track] += iou(trackAreas[track] - shared[0][track], truthArea, trackAreas[track]);
-            for (int object = 1; object < LABELS; object++) {
-                similarity[object][track] += iou(shared[object][track], objectAreas[object], trackAreas[track]);
+            Tally track = tracks.computeIfAbsent(one.getKey(), none -> new Tally());
+            long onObjects = 0;
+            for (Map.Entry<Integer, Rle> object : trueMasks.entrySet()) {
+                long both = mask.box().meets(object.getValue().box()) ? Rle.intersection(mask, object.getValue()) : 0;
+                track.meet(
+                        Objects.requireNonNull(objects.get(object.getKey())),
+                        both,
+                        object.getValue().area(),
+                        mask.area());
+                onObjects += both;
             }
+            track.see(frames, mask.area());
+            track.meet(anyObject, onObjects, trueArea, mask.area());
+            foundArea += mask.area();
+            onAny += onObjects;
         }
-        for (int label = 1; label < LABELS; label++) {
-            objects.set(label, objects.get(label) || objectAreas[label] > 0);
-            tracks.set(label, tracks.get(label) || trackAreas[label] > 0);
-        }
+        anyObject.see(frames, trueArea);
+        anyTrack.see(frames, foundArea);
+        anyTrack.meet(anyObject, onAny, trueArea, foundArea);
         frames++;
     }
 
@@ -180,66 +208,55 @@ public final class TrackEvaluation {
         return union == 0 ? 1 : (double) shared / union;
     }
 
+    /** The mean IoU over the frames; track 0 stands for no track. */
+    private double meanIou(Tally object, int track) {
+        return meanIou(object, tracks.getOrDefault(track, new Tally()));
+    }
+
+    private double meanIou(Tally object, Tally track) {
+        BitSet either = (BitSet) object.frames.clone();
+        either.or(track.frames);
+        return (track.ious.getOrDefault(object, 0.0) + (frames - either.cardinality())) / frames;
+    }
+
     /** The metrics over the frames so far, at least one. */
     public Result result() {
         int best = 0;
-        for (int track : tracks.stream().toArray()) {
-            best = best == 0 || foreground[track] > foreground[best] ? track : best;
+        for (int track : tracks.keySet()) {
+            best = best == 0 || meanIou(anyObject, track) > meanIou(anyObject, best) ? track : best;
         }
         return new Result(
                 frames,
                 best == 0 ? OptionalInt.empty() : OptionalInt.of(best),
-                foreground[best] / frames,
-                foreground[1] / frames,
-                allTracks / frames,
-                unionIou(),
+                meanIou(anyObject, best),
+                meanIou(anyObject, 1),
+                meanIou(anyObject, anyTrack),
+                anyTrack.pixelIou(anyObject),
                 objectScores(),
-                tracks.stream().mapToObj(this::trackScore).toList());
+                tracks.entrySet().stream()
+                        .map(track -> trackScore(track.getKey(), track.getValue()))
+                        .toList());
     }
 
-    private long objectArea(int object) {
-        return Arrays.stream(pixels[object]).sum();
-    }
-
-    private long trackArea(int track) {
-        return Arrays.stream(pixels).mapToLong(ofObject -> ofObject[track]).sum();
-    }
-
-    private double unionIou() {
-        long found = tracks.stream().mapToLong(this::trackArea).sum();
-        return iou(
-                found - (objectArea(0) - pixels[0][0]),
-                objects.stream().mapToLong(this::objectArea).sum(),
-                found);
-    }
-
-    private TrackScore trackScore(int track) {
-        long area = trackArea(track);
-        double best = objects.stream()
-                .mapToDouble(object -> iou(pixels[object][track], objectArea(object), area))
-                .max()
-                .orElse(0);
-        return new TrackScore(track, best, 5 * (area - pixels[0][track]) < area);
+    private TrackScore trackScore(int label, Tally track) {
+        double best =
+                objects.values().stream().mapToDouble(track::pixelIou).max().orElse(0);
+        return new TrackScore(label, best, 5 * track.shared.getOrDefault(anyObject, 0L) < track.area);
     }
 
     private List<ObjectScore> objectScores() {
-        int[] labels = objects.stream().toArray();
-        int[] ids = tracks.stream().toArray();
-        double[][] cost = new double[labels.length][ids.length];
-        for (int i = 0; i < labels.length; i++) {
-            for (int k = 0; k < ids.length; k++) {
-                cost[i][k] = -similarity[labels[i]][ids[k]];
-            }
-        }
-        int[] assignment = HungarianAssignment.solve(cost);
+        List<Integer> ids = List.copyOf(tracks.keySet());
+        int[] assignment = HungarianAssignment.solve(objects.values().stream()
+                .map(object -> tracks.values().stream()
+                        .mapToDouble(track -> -meanIou(object, track))
+                        .toArray())
+                .toArray(double[][]::new));
         List<ObjectScore> scores = new ArrayList<>();
-        for (int i = 0; i < labels.length; i++) {
-            int track = assignment[i] < 0 ? 0 : ids[assignment[i]];
+        objects.forEach((label, object) -> {
+            int track = assignment[scores.size()] < 0 ? 0 : ids.get(assignment[scores.size()]);
             scores.add(new ObjectScore(
-                    labels[i],
-                    track == 0 ? OptionalInt.empty() : OptionalInt.of(track),
-                    similarity[labels[i]][track] / frames));
-        }
+                    label, track == 0 ? OptionalInt.empty() : OptionalInt.of(track), meanIou(object, track)));
+        });
         return scores;
     }
 }

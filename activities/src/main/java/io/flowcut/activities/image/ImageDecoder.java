@@ -5,13 +5,17 @@ import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
+import java.awt.image.DataBuffer;
+import java.awt.image.Raster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
 import javax.imageio.stream.MemoryCacheImageInputStream;
 import org.bytedeco.javacpp.BytePointer;
+import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgcodecs;
@@ -103,8 +107,48 @@ public final class ImageDecoder {
                 return reduced(image, longest);
             }
         }
-        try (Mat image = read(file, content, ALL_LEVELS | orientation);
-                Mat colour = new Mat()) {
+        try (Mat image = read(file, content, ALL_LEVELS | orientation)) {
+            return spread(image, reading, longest);
+        }
+    }
+
+    /** Like {@link #look(String, byte[], LevelRange)} for one band of a page, or three. */
+    public void look(Raster page, int[] bands, LevelRange levels) {
+        try (Mat image = mat(page, bands)) {
+            levels.add(image);
+        }
+    }
+
+    /** Like {@link #decode(String, byte[], ImageReading, int)} for one band of a page, or three. */
+    public RgbImage decode(Raster page, int[] bands, ImageReading reading, int longest) {
+        try (Mat image = mat(page, bands)) {
+            return spread(
+                    image, reading.spreads() ? reading : new ImageReading(/* upright= */ false, 0, 65535), longest);
+        }
+    }
+
+    /** In OpenCV's order of colours; to be closed. */
+    private static Mat mat(Raster page, int[] bands) {
+        int[] reversed = IntStream.range(0, bands.length)
+                .map(i -> bands[bands.length - 1 - i])
+                .toArray();
+        int width = page.getWidth();
+        Raster chosen = page.createChild(0, 0, width, page.getHeight(), 0, 0, reversed);
+        Mat image = new Mat(page.getHeight(), width, opencv_core.CV_32FC(bands.length));
+        float[] row = new float[width * bands.length];
+        FloatPointer data = new FloatPointer(image.data());
+        for (int y = 0; y < page.getHeight(); y++) {
+            data.position((long) y * row.length).put(chosen.getPixels(0, y, width, 1, row));
+        }
+        int type = page.getTransferType();
+        if (type == DataBuffer.TYPE_BYTE || type == DataBuffer.TYPE_USHORT) {
+            image.convertTo(image, type == DataBuffer.TYPE_BYTE ? opencv_core.CV_8U : opencv_core.CV_16U);
+        }
+        return image;
+    }
+
+    private static RgbImage spread(Mat image, ImageReading reading, int longest) {
+        try (Mat colour = new Mat()) {
             if (image.depth() != opencv_core.CV_8U) {
                 double scale = 255 / (reading.white() - reading.black());
                 image.convertTo(image, opencv_core.CV_8U, scale, -reading.black() * scale);

@@ -22,11 +22,11 @@ import java.util.function.ToIntFunction;
 
 /**
  * The masks of a video as one palette PNG a labelled frame, {@code masks/VIDEO/FRAME.png}: the index of a pixel is the id of
- * its track, where masks overlap as {@link LayeredMasks} has it. Tracks with an id above {@link #MAX_ID} have no index
- * and are left out; ids are given out best first.
+ * its track, where masks overlap as {@link LayeredMasks} has it. A video with an id above 254 has grey images of 16 bits.
+ * Tracks with an id above {@link #MAX_ID} are left out; ids are given out best first.
  */
 public record MaskExport(ArtifactStore store, FrameNames names) {
-    /** The highest track id that a palette image can show. */
+    /** The highest track id that an image can show. */
     public static final int MAX_ID = LayeredMasks.MAX_LABEL;
 
     /**
@@ -56,13 +56,15 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
                             .map(track -> new LayeredMasks.Layer(track.id(), track.masks()))
                             .toList());
             byte[] before = new byte[0];
+            byte[] highBefore = null;
             byte[] file = before;
             for (int i = 0; i < labelled.count(); i++) {
                 String name = folder + frameNames.get(labelled.frame(i)) + ".png";
                 LabelMap map = masks.paint(labelled.frame(i));
                 // Most frames of an idle camera have the labels of the one before.
-                if (!Arrays.equals(map.labels(), before)) {
+                if (!Arrays.equals(map.labels(), before) || !Arrays.equals(map.high(), highBefore)) {
                     before = map.labels().clone();
+                    highBefore = map.high() == null ? null : map.high().clone();
                     file = PalettePng.encode(map, earlier.apply(name).orElse(new byte[0]));
                 }
                 output.write(name, file);

@@ -114,7 +114,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                     ? new CrossCheck(all.get(i), spill, alive).process(weak)
                     : new TrackCombination(all.get(i), weak, preferred).process(spill, alive);
         }
-        return Lineage.carry(tracks, found);
+        return Lineage.carry(tracks, all);
     }
 
     private List<Track> admitted(List<Track> weak, Proposer stronger) {

@@ -1,35 +1,96 @@
 package io.flowcut.activities.objects;
 
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which object each pixel of a frame belongs to.
  *
  * @param labels one unsigned byte a pixel, rows from the top: 0 background, 1 to 254 objects, 255 void (not judged)
+ * @param high of a map with 16 bits the upper byte of each label, and then 65535 is void; null for one with 8
  */
-public record LabelMap(int width, int height, byte[] labels) {
+public record LabelMap(int width, int height, byte[] labels, byte @Nullable [] high) {
     /** Label of pixels that are not judged. */
     public static final int VOID = 255;
 
-    public LabelMap {
+    /** The same with 16 bits. */
+    public static final int DEEP_VOID = 65535;
+
+    public LabelMap(int width, int height, byte[] labels, byte @Nullable [] high) {
         if (width < 1 || height < 1 || labels.length != (long) width * height) {
             throw new IllegalArgumentException(
                     "not labels of " + width + "x" + height + ": " + labels.length + " bytes");
         }
+        this.width = width;
+        this.height = height;
+        this.labels = labels;
+        this.high = high;
     }
 
-    /** The mask of each object that is there, by its label. */
-    public SortedMap<Integer, Rle> objects() {
-        int[] areas = areas();
-        SortedMap<Integer, Rle> objects = new TreeMap<>();
-        for (int label = 1; label < VOID; label++) {
-            if (areas[label] > 0) {
-                objects.put(label, mask(label));
+    /** A map with 8 bits. */
+    public LabelMap(int width, int height, byte[] labels) {
+        this(width, height, labels, null);
+    }
+
+    /** A map with 16 bits, of the label of each pixel. */
+    public static LabelMap deep(int width, int height, IntUnaryOperator labelAt) {
+        return of(width, height, /* deep= */ true, labelAt);
+    }
+
+    public static LabelMap of(int width, int height, boolean deep, IntUnaryOperator labelAt) {
+        byte[] low = new byte[width * height];
+        byte[] upper = deep ? new byte[low.length] : null;
+        for (int i = 0; i < low.length; i++) {
+            int label = labelAt.applyAsInt(i);
+            low[i] = (byte) label;
+            if (upper != null) {
+                upper[i] = (byte) (label >> 8);
             }
         }
+        return new LabelMap(width, height, low, upper);
+    }
+
+    public int label(int pixel) {
+        return (labels[pixel] & 0xff) | (high == null ? 0 : (high[pixel] & 0xff) << 8);
+    }
+
+    public boolean isDeep() {
+        return high != null;
+    }
+
+    public int voidLabel() {
+        return isDeep() ? DEEP_VOID : VOID;
+    }
+
+    /** The mask of each object that is there, by its label. One pass finds all, which may be thousands. */
+    public SortedMap<Integer, Rle> objects() {
+        Map<Integer, IntStream.Builder> edges = new HashMap<>();
+        int current = 0;
+        for (int x = 0; x < width; x++) {
+            for (int y = 0; y < height; y++) {
+                int label = label(y * width + x);
+                if (label != current) {
+                    edges.computeIfAbsent(current, none -> IntStream.builder()).add(x * height + y);
+                    edges.computeIfAbsent(label, none -> IntStream.builder()).add(x * height + y);
+                    current = label;
+                }
+            }
+        }
+        edges.keySet().removeAll(List.of(0, voidLabel()));
+        SortedMap<Integer, Rle> objects = new TreeMap<>();
+        edges.forEach((label, own) -> {
+            int[] ends = own.add(labels.length).build().toArray();
+            int[] counts = new int[ends.length];
+            Arrays.setAll(counts, i -> ends[i] - (i == 0 ? 0 : ends[i - 1]));
+            objects.put(label, Rle.ofCounts(width, height, counts));
+        });
         return objects;
     }
 
@@ -37,16 +98,16 @@ public record LabelMap(int width, int height, byte[] labels) {
     public Rle mask(int label) {
         byte[] pixels = new byte[labels.length];
         for (int i = 0; i < pixels.length; i++) {
-            pixels[i] = (byte) ((labels[i] & 0xff) == label ? 1 : 0);
+            pixels[i] = (byte) (label(i) == label ? 1 : 0);
         }
         return Rle.encode(new BinaryMask(width, height, pixels));
     }
 
     /** The number of pixels of each label. */
     public int[] areas() {
-        int[] areas = new int[VOID + 1];
-        for (byte label : labels) {
-            areas[label & 0xff]++;
+        int[] areas = new int[voidLabel() + 1];
+        for (int i = 0; i < labels.length; i++) {
+            areas[label(i)]++;
         }
         return areas;
     }
@@ -62,28 +123,20 @@ public record LabelMap(int width, int height, byte[] labels) {
 
     /** The map in which each label is replaced by what a function makes of it. */
     public LabelMap relabelled(IntUnaryOperator replacement) {
-        int[] table = IntStream.rangeClosed(0, VOID).map(replacement).toArray();
-        byte[] replaced = new byte[labels.length];
-        for (int i = 0; i < replaced.length; i++) {
-            replaced[i] = (byte) table[labels[i] & 0xff];
-        }
-        return new LabelMap(width, height, replaced);
+        return of(width, height, isDeep(), i -> replacement.applyAsInt(label(i)));
     }
 
     /** All that has a label, as the object 1. */
     public LabelMap asOneObject() {
-        return relabelled(Integer::signum);
+        return of(width, height, /* deep= */ false, i -> Integer.signum(label(i)));
     }
 
     /** The labels at another size, each pixel that of the nearest one here. */
     public LabelMap resized(int newWidth, int newHeight) {
-        byte[] nearest = new byte[newWidth * newHeight];
-        for (int y = 0; y < newHeight; y++) {
-            int sourceRow = (int) ((y + 0.5) / newHeight * height);
-            for (int x = 0; x < newWidth; x++) {
-                nearest[y * newWidth + x] = labels[sourceRow * width + (int) ((x + 0.5) / newWidth * width)];
-            }
-        }
-        return new LabelMap(newWidth, newHeight, nearest);
+        return of(newWidth, newHeight, isDeep(), i -> {
+            int y = i / newWidth;
+            int row = (int) ((y + 0.5) / newHeight * height);
+            return label(row * width + (int) ((i % newWidth + 0.5) / newWidth * width));
+        });
     }
 }

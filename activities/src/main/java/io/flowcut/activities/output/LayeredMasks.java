@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The masks of a video as label maps. Where masks overlap, the smaller one is in front, and of equal ones that of the
- * lower label. Not thread-safe.
+ * lower label. The maps have 16 bits where a label needs them. Not thread-safe.
  */
 public final class LayeredMasks {
     /** The highest label of an object. */
-    public static final int MAX_LABEL = LabelMap.VOID - 1;
+    public static final int MAX_LABEL = LabelMap.DEEP_VOID - 1;
 
     private static final Comparator<Seen<Layer>> BACK_TO_FRONT = Comparator.comparingLong(
                     (Seen<Layer> seen) -> seen.pixels().area())
@@ -29,6 +29,7 @@ public final class LayeredMasks {
     private final int height;
     private final MasksByFrame<Layer> frames;
     private final byte[] labels;
+    private final byte @Nullable [] high;
 
     /** The masks of an object, whose label is from 1 to {@link #MAX_LABEL}. */
     public record Layer(int label, List<TrackMask> masks) {
@@ -44,6 +45,7 @@ public final class LayeredMasks {
         this.height = height;
         frames = new MasksByFrame<>(layers, Layer::masks);
         labels = new byte[Math.multiplyExact(width, height)];
+        high = layers.stream().anyMatch(layer -> layer.label() >= LabelMap.VOID) ? new byte[labels.length] : null;
     }
 
     /** What is seen of each of any number of masks of a frame, by the same rule; of equal ones the earlier is in front. */
@@ -69,14 +71,20 @@ public final class LayeredMasks {
 
     /** The same, with those of some pixels void that no object has. */
     public LabelMap paint(int frame, @Nullable Rle unseen) {
-        Arrays.fill(labels, (byte) 0);
-        if (unseen != null) {
-            unseen.paint(labels, (byte) LabelMap.VOID);
+        List<Seen<Layer>> seen = frames.at(frame).stream().sorted(BACK_TO_FRONT).toList();
+        paint(seen, unseen, labels, 0);
+        if (high != null) {
+            paint(seen, unseen, high, Byte.SIZE);
         }
-        frames.at(frame).stream()
-                .sorted(BACK_TO_FRONT)
-                .forEachOrdered(
-                        seen -> seen.pixels().paint(labels, (byte) seen.track().label()));
-        return new LabelMap(width, height, labels);
+        return new LabelMap(width, height, labels, high);
+    }
+
+    private static void paint(List<Seen<Layer>> backToFront, @Nullable Rle unseen, byte[] plane, int shift) {
+        Arrays.fill(plane, (byte) 0);
+        if (unseen != null) {
+            unseen.paint(plane, (byte) LabelMap.VOID);
+        }
+        backToFront.forEach(
+                seen -> seen.pixels().paint(plane, (byte) (seen.track().label() >> shift)));
     }
 }

@@ -28,7 +28,7 @@ import javax.imageio.stream.MemoryCacheImageInputStream;
 
 /**
  * Label maps as PNG images whose palette index is the label, in the colours that PASCAL VOC and DAVIS use: the bits
- * of the index, three at a time from the lowest, are the bits of red, green and blue from the highest.
+ * of the index, three at a time from the lowest, are the bits of red, green and blue from the highest. A map with 16 bits is a grey image.
  */
 public final class PalettePng {
     private static final long SIGNATURE = 0x89504e470d0a1a0aL;
@@ -68,7 +68,7 @@ public final class PalettePng {
     }
 
     /**
-     * An image with eight bits a pixel; equal labels give equal bytes. The JDK's writer tries filters on each row, which takes
+     * Equal labels give equal bytes. The JDK's writer tries filters on each row, which takes
      * twice as long and makes nothing of labels smaller.
      */
     public static byte[] encode(LabelMap map) {
@@ -78,18 +78,26 @@ public final class PalettePng {
     /** The same, with the compressed rows of an earlier file where they are these. To see that takes a tenth of the time of compressing them. */
     public static byte[] encode(LabelMap map, byte[] earlier) {
         int width = map.width();
-        byte[] rows = new byte[(width + 1) * map.height()];
+        byte[] high = map.high();
+        int length = (high == null ? width : 2 * width) + 1;
+        byte[] rows = new byte[length * map.height()];
         for (int y = 0; y < map.height(); y++) {
             // The first byte of a row says that it has no filter.
-            System.arraycopy(map.labels(), y * width, rows, y * (width + 1) + 1, width);
+            System.arraycopy(map.labels(), y * width, rows, y * length + 1, width);
+            for (int x = 0; high != null && x < width; x++) {
+                rows[y * length + 2 * x + 1] = high[y * width + x];
+                rows[y * length + 2 * x + 2] = map.labels()[y * width + x];
+            }
         }
         ByteBuffer header = ByteBuffer.allocate(13).putInt(width).putInt(map.height());
-        header.put((byte) Byte.SIZE).put(PALETTE);
+        header.put((byte) (high == null ? Byte.SIZE : Short.SIZE)).put(high == null ? PALETTE : GREY);
         ByteArrayOutputStream png = new ByteArrayOutputStream(1 << 14);
         try (DataOutputStream out = new DataOutputStream(png)) {
             out.writeLong(SIGNATURE);
             write(out, IHDR, header.array());
-            write(out, PLTE, palette());
+            if (high == null) {
+                write(out, PLTE, palette());
+            }
             byte[] packed = reused(earlier, out.size(), rows)
                     .orElseGet(() -> Deflated.encode(Deflater.DEFAULT_COMPRESSION, zip -> zip.write(rows)));
             write(out, IDAT, packed);
@@ -206,12 +214,14 @@ public final class PalettePng {
         try {
             BufferedImage image = ImageIO.read(new MemoryCacheImageInputStream(new ByteArrayInputStream(png)));
             Raster raster = image.getRaster();
-            LabelMap labels = new LabelMap(raster.getWidth(), raster.getHeight(), samples(raster));
+            int[] values = raster.getSamples(0, 0, raster.getWidth(), raster.getHeight(), 0, (int[]) null);
+            LabelMap labels =
+                    LabelMap.of(raster.getWidth(), raster.getHeight(), png[COLOUR - 1] > Byte.SIZE, i -> values[i]);
             return new Samples(
                     labels,
                     image.getColorModel() instanceof IndexColorModel colours && png[COLOUR] == PALETTE
                             ? levels(labels, colours)
-                            : Optional.of(labels));
+                            : Optional.of(labels).filter(grey -> !grey.isDeep()));
 
         } catch (IOException | RuntimeException e) {
             // The reader of the JDK answers some damaged images with unchecked exceptions.
@@ -263,24 +273,11 @@ public final class PalettePng {
             throw badInput(source, "the image is empty or too large: " + width + "x" + height);
         }
         int depth = png.get(24);
-        if ((png.get(COLOUR) != PALETTE && png.get(COLOUR) != GREY) || depth < 1 || depth > 8) {
-            throw badInput(source, "not an image of labels: it has neither a palette nor 8-bit grey levels");
+        if ((png.get(COLOUR) != PALETTE && png.get(COLOUR) != GREY) || depth < 1 || depth > 16) {
+            throw badInput(source, "not an image of labels: it has neither a palette nor grey levels");
         }
         if (packed * MAX_PACKING < (long) height * (((long) width * depth + 7) / 8)) {
             throw badInput(source, "not a readable PNG: too few data for " + width + "x" + height + " pixels");
         }
-    }
-
-    private static byte[] samples(Raster raster) {
-        int width = raster.getWidth();
-        byte[] samples = new byte[width * raster.getHeight()];
-        int[] row = new int[width];
-        for (int y = 0; y < raster.getHeight(); y++) {
-            raster.getSamples(0, y, width, 1, 0, row);
-            for (int x = 0; x < width; x++) {
-                samples[y * width + x] = (byte) row[x];
-            }
-        }
-        return samples;
     }
 }

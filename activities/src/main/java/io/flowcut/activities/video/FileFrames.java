@@ -12,10 +12,8 @@ import io.flowcut.activities.video.decode.DecodedFrame;
 import io.flowcut.activities.video.decode.FrameConverter;
 import io.flowcut.activities.video.decode.VideoDecoder;
 import io.flowcut.activities.video.probe.FileProbe;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,31 +52,28 @@ final class FileFrames implements FrameSource {
         this.index = index;
         this.longest = longest;
         content = index.content() == null ? info.digest() : index.content();
-        opened = file.path().map(this::asProbed);
+        opened = file.path().map(path -> asProbed(storage, file, index.size(), index.modifiedMillis(), content));
         shared = new SharedDecoders.File(info.digest(), opened, (long) info.width() * info.height());
         NativeLibraries.loadVideo();
         converter = new FrameConverter();
         this.decoders.join(shared);
     }
 
-    private FileSystem.Entry asProbed(Path path) {
+    /** @throws FlowCutException of type BadInput when a file is gone or has changed */
+    static FileSystem.Entry asProbed(Storage storage, Location file, long size, long modifiedMillis, String content) {
         FileSystem.Entry entry = storage.files()
                 .stat(file)
                 .orElseThrow(() -> FlowCutException.badInput(file, "the video is gone since it was probed"));
-        try {
-            // A copy of the file may have another time; then the content decides.
-            if (entry.size() == index.size()
-                    && (entry.modified().toEpochMilli() == index.modifiedMillis()
-                            || Sha256.of(path).equals(content))) {
-                return entry;
-            }
-        } catch (IOException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the video file cannot be read", e);
+        // A copy of the file may have another time; then the content decides.
+        if (entry.size() == size
+                && (entry.modified().toEpochMilli() == modifiedMillis
+                        || Sha256.of(storage.files(), file, bytes -> {}).equals(content))) {
+            return entry;
         }
-        throw changed();
+        throw changed(file);
     }
 
-    private FlowCutException changed() {
+    private static FlowCutException changed(Location file) {
         return FlowCutException.badInput(file, "the video is gone or changed since it was probed");
     }
 
@@ -86,7 +81,7 @@ final class FileFrames implements FrameSource {
     private VideoDecoder open() {
         Path path = file.path()
                 .or(() -> storage.scratch().local(storage.files(), file, content))
-                .orElseThrow(this::changed);
+                .orElseThrow(() -> changed(file));
         VideoDecoder opened = new VideoDecoder(path, file.toString(), new Codecs(storage.extraCodecs()), THREADS);
         return index.content() == null ? opened.unmirrored() : opened;
     }
@@ -95,7 +90,7 @@ final class FileFrames implements FrameSource {
     public RgbImage read(int wanted) {
         Objects.checkIndex(wanted, index.frames());
         if (opened.isPresent() && !storage.files().stat(file).equals(opened)) {
-            throw changed();
+            throw changed(file);
         }
         try (DecodedFrame frame = decoders.read(shared, wanted, () -> new FileCursor(index, this::open))
                 .orElseThrow(() -> FlowCutException.badInput(

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 @JsonSubTypes({
     @JsonSubTypes.Type(value = VideoIndex.Folder.class, name = "folder"),
     @JsonSubTypes.Type(value = VideoIndex.File.class, name = "file"),
+    @JsonSubTypes.Type(value = VideoIndex.Stack.class, name = "stack"),
     @JsonSubTypes.Type(value = VideoIndex.Distinct.class, name = "distinct")
 })
 public sealed interface VideoIndex {
@@ -37,6 +38,15 @@ public sealed interface VideoIndex {
     /** Gives the seconds from the first frame to any other, in constant time. */
     default IntToDoubleFunction seconds() {
         return frame -> frame / USUAL_RATE;
+    }
+
+    /** Frames a second to play it at; empty where it does not say, and for a time-lapse. */
+    default OptionalDouble rate() {
+        return OptionalDouble.empty();
+    }
+
+    private static OptionalDouble playable(double rate) {
+        return rate >= 1 && rate <= 240 ? OptionalDouble.of(rate) : OptionalDouble.empty();
     }
 
     /** The index of the same content as it was read once, when the video's digest was this one; else empty. */
@@ -132,11 +142,11 @@ public sealed interface VideoIndex {
             return frame -> frame / rate;
         }
 
-        private OptionalDouble rate() {
+        @Override
+        public OptionalDouble rate() {
             LongSummaryStatistics times = Arrays.stream(timestamps).summaryStatistics();
             double units = (double) times.getMax() - times.getMin();
-            double rate = (frames() - 1) / (units * timeBaseNumerator / timeBaseDenominator);
-            return rate >= 1 && rate <= 240 ? OptionalDouble.of(rate) : OptionalDouble.empty();
+            return playable((frames() - 1) / (units * timeBaseNumerator / timeBaseDenominator));
         }
 
         public static String mirrored(String content) {
@@ -163,6 +173,40 @@ public sealed interface VideoIndex {
                             toneMapped,
                             pixelAspect))
                     : Optional.empty();
+        }
+    }
+
+    /**
+     * One channel and slice of a TIFF stack.
+     *
+     * @param content SHA-256 of the file, which has this size and time of change
+     * @param pages the place of each frame, as {@code Tiff} takes it
+     * @param bands the samples of a pixel that are shown: one, or red, green and blue
+     * @param interval as in {@code Footage}, like the size of a pixel
+     */
+    record Stack(
+            long size,
+            long modifiedMillis,
+            String content,
+            long[] pages,
+            int[] bands,
+            ImageReading reading,
+            double interval,
+            double pixelSize)
+            implements VideoIndex {
+        @Override
+        public int frames() {
+            return pages.length;
+        }
+
+        @Override
+        public IntToDoubleFunction seconds() {
+            return frame -> interval > 0 ? frame * interval : frame / USUAL_RATE;
+        }
+
+        @Override
+        public OptionalDouble rate() {
+            return playable(1 / interval);
         }
     }
 
@@ -235,6 +279,9 @@ public sealed interface VideoIndex {
             return new ViewFrames(
                     side -> open(distinct.of(info), storage, side, decoders), distinct.view(info), longest);
         }
+        if (index instanceof Stack stack) {
+            return new StackFrames(storage, place, stack, longest);
+        }
         return index instanceof Folder folder
                 ? new FolderFrames(storage, place, info, folder, longest)
                 : new FileFrames(storage, place, info, (File) index, longest, decoders);
@@ -242,19 +289,17 @@ public sealed interface VideoIndex {
 
     /** How fast a video runs; empty for a folder of frames, and for a file whose time stamps do not say. */
     static OptionalDouble framesPerSecond(VideoInfo info, ArtifactStore store) {
-        return StoredJson.read(store, info.index(), VideoIndex.class) instanceof File file
-                ? file.rate()
-                : OptionalDouble.empty();
+        return StoredJson.read(store, info.index(), VideoIndex.class).rate();
     }
 
-    /** The seconds of each frame of a video or of a view, from the first frame of the video. */
+    /** The seconds of each frame of a video or of a view, from the first frame of the video. Steps take a time-lapse stack as they take a folder of its frames. */
     static IntToDoubleFunction seconds(VideoInfo info, ArtifactStore store) {
         VideoIndex index = RecentIndices.read(store, info.index());
         if (index instanceof Distinct view) {
             IntToDoubleFunction whole = seconds(view.of(info), store);
             return frame -> whole.applyAsDouble(view.places()[frame]);
         }
-        return index.seconds();
+        return index instanceof Stack stack && stack.interval() > 1 ? frame -> frame / USUAL_RATE : index.seconds();
     }
 
     /** The whole video that this is a view of, or the video itself. */

@@ -3,7 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
-import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.worker.experiments.Evaluation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,8 +72,9 @@ final class EvaluateCommand extends BaseCommand {
                 names = "--gt",
                 required = true,
                 paramLabel = "DIR",
-                description = "Ground-truth masks of the video: palette PNGs named like its frames. For several"
-                        + " videos: a folder with one such folder for each, or a DAVIS root with Annotations.")
+                description =
+                        "Ground-truth masks of the video: label images named like its frames, or a stack. For several"
+                                + " videos: a folder with one such folder for each, or a DAVIS root with Annotations.")
         private Path truth;
 
         @Option(
@@ -88,7 +89,7 @@ final class EvaluateCommand extends BaseCommand {
 
         @Override
         public Integer call() {
-            if (FrameFiles.of(truth).isEmpty() && Files.isDirectory(truth)) {
+            if (!MaskFolder.isOne(truth) && Files.isDirectory(truth)) {
                 ClipScores scores = new ClipScores(DatasetFinder.clips(truth), predicted);
                 scores.print(terminal().out());
                 if (json.wanted) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Write labels as COCO, YOLO, CVAT, MOT, a video and more.",
             "",
-            "Reads an output of flowcut label, YouTube-VIS, DAVIS, or folders of palette PNGs. The formats:",
+            "Reads an output of flowcut label, YouTube-VIS, DAVIS, or label images. The formats:",
             "  coco:        COCO JSON, and the frames unless --out ends in .json",
             "  yolo:        a folder to train YOLO's segmentation on",
             "  yolo-boxes:  the same for detection",
@@ -45,6 +45,8 @@ import picocli.CommandLine.Parameters;
             "  mots:        MOTS text, with masks that do not overlap",
             "  ytvis:       YouTube-VIS JSON",
             "  davis:       palette PNGs, VIDEO/FRAME.png",
+            "  tiff:        a stack of 16-bit label images for each video",
+            "  ctc:         the Cell Tracking Challenge's VIDEO_RES, with parents",
             "  rle:         a line of JSON for each mask",
             "  examples:    CLASS/*.png, crops of the best tracks, for label --examples"
         },
@@ -72,7 +74,7 @@ final class ExportCommand extends BaseCommand {
             required = true,
             paramLabel = "PATH",
             description =
-                    "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots and mp4.")
+                    "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots, tiff and mp4.")
     private Path target;
 
     @Mixin

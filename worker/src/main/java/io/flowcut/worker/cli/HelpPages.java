@@ -44,7 +44,7 @@ final class HelpPages {
                     "Method (by default, objects are found by their motion and appearance)",
                     "--count --model --detector --learn-from --prompts --preset"),
             new Group("Classes (by default, every track is an \"object\")", "--classes --examples --clusters"),
-            new Group("Part of the video", "--start --end --fps --region --ignore"),
+            new Group("Part of the video", "--start --end --fps --region --ignore --channel --slice"),
             new Group(
                     "With --learn-from or --prompts",
                     "--add-missing --first-frame --prompts-size --prompts-step --prompts-format"),

@@ -20,7 +20,7 @@ public final class VideoOptions {
             arity = "1..*",
             paramLabel = "INPUT",
             description =
-                    "A video file, a folder of frames (jpg, png), a folder of either, or a list (text, CSV, JSON lines);"
+                    "A video file or TIFF stack, a folder of frames, a folder of either, or a list (text, CSV, JSON lines);"
                             + " each may be s3://bucket/key.")
     private List<String> inputs;
 
@@ -55,6 +55,12 @@ public final class VideoOptions {
             description = "Ignore this area, written like --region. Repeatable.")
     private List<String> ignore = new ArrayList<>();
 
+    @Option(names = "--channel", paramLabel = "N", description = "The channel of a TIFF stack to label, from 1.")
+    private Optional<String> channel = Optional.empty();
+
+    @Option(names = "--slice", paramLabel = "N", description = "The slice (depth) of a TIFF stack to label, from 1.")
+    private Optional<String> slice = Optional.empty();
+
     @Option(
             names = "--detector",
             paramLabel = "MODEL",
@@ -76,7 +82,7 @@ public final class VideoOptions {
             paramLabel = "PATH",
             description =
                     "Turn the boxes, polygons, masks or points that you have, in all frames or in some, into mask tracks."
-                            + " Reads MOTChallenge text, YOLO, COCO, YouTube-VIS, CVAT XML, LabelMe, Pascal VOC and PNG masks, also"
+                            + " Reads MOTChallenge text, YOLO, COCO, YouTube-VIS, CVAT XML, LabelMe, Pascal VOC and label images (PNG, TIFF), also"
                             + " in a zip.")
     private Optional<String> prompts = Optional.empty();
 
@@ -165,6 +171,8 @@ public final class VideoOptions {
         start.ifPresent(time -> settings.add("footage.start=" + time));
         end.ifPresent(time -> settings.add("footage.end=" + time));
         fps.ifPresent(rate -> settings.add("footage.fps=" + rate));
+        channel.ifPresent(number -> settings.add("footage.channel=" + number));
+        slice.ifPresent(number -> settings.add("footage.slice=" + number));
         if (!region.isEmpty()) {
             settings.add("footage.region=" + String.join(";", region));
         }

@@ -6,6 +6,7 @@ import io.flowcut.activities.formats.export.ExportFormat;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.testing.TestData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,7 +71,7 @@ class ExportCommandTest extends CommandTest {
         assertThat(folder.resolve("yolo")).isEmptyDirectory();
     }
 
-    /** Datumaro, supervision and Label Studio's SDK, in the versions of .ci/readers.txt. */
+    /** Datumaro, supervision, traccuracy and Label Studio's SDK, in the versions of .ci/readers.txt. */
     @Test
     @Tag("slow")
     void theToolsThatFormatsAreForReadThem() throws Exception {
@@ -80,9 +81,17 @@ class ExportCommandTest extends CommandTest {
         }
         Assumptions.assumeTrue(python != null, "skipped: FLOWCUT_READERS_PYTHON names no Python with Datumaro");
         generate(3, "320x240");
-        for (String format : List.of("cvat", "yolo", "coco", "labelstudio")) {
+        for (String format : List.of("cvat", "yolo", "coco", "labelstudio", "ctc", "tiff")) {
             assertThat(export(format, "exports/" + format)).as(err.toString()).isZero();
         }
+        assertThat(run(
+                        "export",
+                        TestData.golden("tiff/cells").toString(),
+                        "--format",
+                        "ctc",
+                        "--out",
+                        path("exports/cells")))
+                .isZero();
         Path script = folder.resolve("readers.py");
         try (var source = ExportCommandTest.class.getResourceAsStream("readers.py")) {
             Files.write(script, source.readAllBytes());

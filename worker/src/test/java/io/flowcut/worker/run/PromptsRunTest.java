@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.workflows.video.Box;
@@ -101,6 +104,32 @@ class PromptsRunTest {
         Box box = masks("clip/masks", frame).get(object).box();
         return "%d,%d,%d,%d,%d,%d,1,3,1%n"
                 .formatted(frame + 1, id, box.left() + 1, box.top() + 1, box.width(), box.height());
+    }
+
+    @Test
+    void aChannelOfAStackKeepsTheLabelsAndParentsOfTheCellTrackingChallenge() throws IOException {
+        Path truth = TestData.golden("tiff/cells/01_GT/TRA");
+        Outputs.Run run = label(
+                TestData.golden("tiff/imagej.tif"), "--channel", "2", "--slice", "1", "--prompts", truth.toString());
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(output("run.json").at("/videos/0/footage/frameInterval").asDouble())
+                .isEqualTo(300);
+        assertThat(output("annotations.json").get("annotations"))
+                .extracting(track -> track.get("track_id") + "<"
+                        + track.path("parent_track_id").asInt())
+                .containsExactly("7<0", "300<7", "301<7");
+        assertThat(masks("out/masks/imagej", 3))
+                .isEqualTo(new MaskFolder(truth).read("t003").objects());
+        Outputs.Run export = Outputs.run(List.of(
+                "export",
+                folder.resolve("out").toString(),
+                "--format",
+                "coco",
+                "--out",
+                folder.resolve("coco").toString()));
+        assertThat(export.exitCode()).as(export.err()).isZero();
+        assertThat(FileTree.files(folder.resolve("coco/images"))).hasSize(5);
     }
 
     @Test

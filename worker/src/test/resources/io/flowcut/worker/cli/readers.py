@@ -2,7 +2,7 @@
 
     readers.py LABELS EXPORTS
 
-EXPORTS holds cvat, yolo, coco and labelstudio, each exported from all of LABELS.
+EXPORTS holds cvat, yolo, coco, labelstudio, ctc and tiff, each exported from all of LABELS, and cells, in which one divides.
 """
 import glob
 import json
@@ -15,9 +15,11 @@ import datumaro
 import numpy as np
 import pycocotools.mask
 import supervision
+import tifffile
 from label_studio_sdk.converter import brush
 from label_studio_sdk.label_interface import LabelInterface
 from PIL import Image
+from traccuracy.loaders import load_ctc_data
 
 labels, exports = sys.argv[1:]
 truth = {}
@@ -115,4 +117,15 @@ for kind, count in ("video", len(videos)), ("images", len(truth)):
                 height, width = truth[video, box["frame"] - 1][track].shape
                 assert abs(box["x"] / 100 * width - columns.min()) < 1e-6
                 assert abs((box["y"] + box["height"]) / 100 * height - rows.max() - 1) < 1e-6
+
+# The Cell Tracking Challenge, by traccuracy, which checks its rules; the stacks, by tifffile.
+for video in videos:
+    expected = np.array([sum(track * mask for track, mask in truth[video, t].items()) for t in range(frames)])
+    assert np.array_equal(tifffile.imread(f"{exports}/tiff/{video}.tif"), expected)
+    result = load_ctc_data(f"{exports}/ctc/{video}_RES")
+    assert np.array_equal(result.segmentation > 0, expected > 0)
+    assert len(result.nodes) == sum(len(truth[video, t]) for t in range(frames))
+cells = load_ctc_data(f"{exports}/cells/01_RES")
+(division,) = cells.get_divisions()
+assert sorted(cells.nodes[child]["segmentation_id"] for child in cells.graph.successors(division)) == [300, 301]
 print("every tool reads the labels as they are")

@@ -2,6 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 import java.math.BigDecimal;
 import java.util.Arrays;
@@ -50,7 +51,18 @@ public record FootageConfig(
         boolean toneMap,
 
         @Setting("whether the pauses of a fixed camera, in which only noise changes, are detected and labelled once")
-        boolean skipIdle)
+        boolean skipIdle,
+
+        @Setting(
+                value = "the channel of a TIFF stack to label, from 1; 0 = its only one, or its colours",
+                min = 0,
+                max = 100_000)
+        @Added
+        int channel,
+
+        @Setting(value = "the slice (depth) of a TIFF stack to label, from 1; 0 = its only one", min = 0, max = 100_000)
+        @Added
+        int slice)
         implements Strict {
 
     private static final Pattern TIME = Pattern.compile("|\\d{1,9}f|(\\d{1,6}:){0,2}\\d{1,9}(\\.\\d+)?s?");
@@ -69,6 +81,20 @@ public record FootageConfig(
         }
         checkShapes("footage.region", region);
         checkShapes("footage.ignore", ignore);
+    }
+
+    public FootageConfig(
+            String start,
+            String end,
+            double fps,
+            String region,
+            String ignore,
+            boolean cropBars,
+            boolean ignoreOverlays,
+            boolean autoStride,
+            boolean toneMap,
+            boolean skipIdle) {
+        this(start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle, 0, 0);
     }
 
     private static void checkTime(String key, String time) {
@@ -174,6 +200,11 @@ public record FootageConfig(
     /** The same at so many frames a second. */
     public FootageConfig at(double rate) {
         return Settings.with(this, Map.of("fps", rate));
+    }
+
+    /** The same for a channel and a slice of a stack. */
+    public FootageConfig inPlane(int otherChannel, int otherSlice) {
+        return Settings.with(this, Map.of("channel", otherChannel, "slice", otherSlice));
     }
 
     public FootageConfig withoutToneMap() {

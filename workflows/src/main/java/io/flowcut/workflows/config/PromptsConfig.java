@@ -71,15 +71,17 @@ public record PromptsConfig(
      * @param file names them in messages
      * @param named whether they have classes
      * @param exact whether they are learned from, and all are masks, so that they need no SAM
+     * @param parents whether some name a parent, which older workers cannot store
      */
     public record Labels(
             String file,
             ArtifactRef stored,
             boolean named,
-            @Added boolean exact) implements Strict {
+            @Added boolean exact,
+            @Added boolean parents) implements Strict {
 
         public Labels(String file, ArtifactRef stored, boolean named) {
-            this(file, stored, named, /* exact= */ false);
+            this(file, stored, named, /* exact= */ false, /* parents= */ false);
         }
     }
 

@@ -43,9 +43,13 @@ public record VideoSource(
      *
      * @param settings those of the run, and over them those of the video's line in a manifest
      * @param masks the mask images that the settings name, in the store
+     * @param stack whether the video is a TIFF stack, which workers that cannot read one thus leave to others
      */
-    public record Choice(FootageConfig settings, Map<String, ArtifactRef> masks) implements Strict {
-        public static final Choice DEFAULT = new Choice(FootageConfig.DEFAULT, Map.of());
+    public record Choice(
+            FootageConfig settings,
+            Map<String, ArtifactRef> masks,
+            @Added boolean stack) implements Strict {
+        public static final Choice DEFAULT = new Choice(FootageConfig.DEFAULT, Map.of(), /* stack= */ false);
 
         public Choice {
             masks = Collections.unmodifiableMap(new TreeMap<>(masks));
@@ -58,7 +62,15 @@ public record VideoSource(
 
     /** The same video with other settings, which name no other mask images. */
     public VideoSource with(FootageConfig settings) {
-        Choice changed = new Choice(settings, choice.orElse(Choice.DEFAULT).masks());
+        return with(settings, choice.orElse(Choice.DEFAULT).stack());
+    }
+
+    public VideoSource asStack() {
+        return with(settings(), /* stack= */ true);
+    }
+
+    private VideoSource with(FootageConfig settings, boolean stack) {
+        Choice changed = new Choice(settings, choice.orElse(Choice.DEFAULT).masks(), stack);
         return new VideoSource(videoId, uri, frameList, Optional.of(changed), prompts);
     }
 

@@ -139,6 +139,8 @@ final class S3Files implements FileSystem {
 
     /** Reads an object, on from where it was when the connection breaks. */
     private final class Download extends InputStream {
+        private static final int LONG_SKIP = 1 << 19;
+
         private final Location file;
         private ResponseInputStream<GetObjectResponse> body;
         private final String etag;
@@ -188,12 +190,28 @@ final class S3Files implements FileSystem {
             return length == 0 ? 0 : -1;
         }
 
+        /** A long way is skipped by asking anew. */
+        @Override
+        public long skip(long count) throws IOException {
+            if (count < LONG_SKIP || position + count >= size) {
+                return super.skip(count);
+            }
+            body.abort();
+            position += count;
+            reconnect();
+            return count;
+        }
+
         private void goOn(String cause) {
             failures++;
             body.abort();
             if (!connection.pause(failures)) {
                 throw FlowCutException.storage(file, "cannot be read: " + cause, null);
             }
+            reconnect();
+        }
+
+        private void reconnect() {
             try {
                 body = client.getObject(request(position, etag));
             } catch (SdkException e) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -47,6 +48,15 @@ public final class Sha256 {
 
     public static String of(Path file) throws IOException {
         return new Sha256().file(file, bytes -> {}).hex();
+    }
+
+    /** Of a file anywhere, with progress in bytes. */
+    public static String of(FileSystem files, Location file, LongConsumer progress) {
+        try (InputStream in = files.open(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file"))) {
+            return new Sha256().stream(in, progress).hex();
+        } catch (IOException e) {
+            throw DiskFiles.failure(file, e);
+        }
     }
 
     public Sha256 bytes(byte[] content) {

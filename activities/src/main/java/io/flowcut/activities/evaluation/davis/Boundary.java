@@ -32,7 +32,7 @@ record Boundary(int[] pixels, byte[] near) {
     static Boundary[] ofLabels(LabelMap map, int labels) {
         int width = map.width();
         int height = map.height();
-        byte[] pixels = map.labels();
+
         IntStream.Builder[] found =
                 Stream.generate(IntStream::builder).limit(labels + 1).toArray(IntStream.Builder[]::new);
         int[] last = new int[labels + 1];
@@ -41,12 +41,13 @@ record Boundary(int[] pixels, byte[] near) {
             int below = y < height - 1 ? width : 0;
             for (int x = 0; x < width; x++, i++) {
                 int beside = x < width - 1 ? 1 : 0;
-                if (pixels[i + beside] != pixels[i]
-                        || pixels[i + below] != pixels[i]
-                        || pixels[i + below + beside] != pixels[i]) {
+                int own = map.label(i);
+                if (map.label(i + beside) != own
+                        || map.label(i + below) != own
+                        || map.label(i + below + beside) != own) {
                     // A label that one of the four pixels has and another lacks changes sides here.
                     for (int other : new int[] {i, i + beside, i + below, i + below + beside}) {
-                        int label = pixels[other] & 0xff;
+                        int label = map.label(other);
                         if (label > 0 && label <= labels && last[label] != i) {
                             found[label].add(i);
                             last[label] = i;

@@ -58,18 +58,18 @@ public record DavisEvaluator(Task task, int maxProposals) {
 
     private DavisResult.Sequence evaluate(Clip sequence, Path folder) {
         MaskFolder masks = new MaskFolder(sequence.masks());
-        List<Path> files = List.copyOf(masks.files().values());
-        List<String> names = List.copyOf(masks.files().keySet());
+        List<String> names = masks.names();
         Function<String, Path> found = FrameFiles.maskOf(folder);
-        int objects = masks.read(files.get(0)).highest(LabelMap.VOID - 1);
+        LabelMap start = masks.read(names.get(0));
+        int objects = start.highest(start.voidLabel() - 1);
         int skipped = task == Task.SEMI_SUPERVISED ? 1 : 0;
-        int counted = files.size() - 2 * skipped;
+        int counted = names.size() - 2 * skipped;
         if (counted < 1) {
-            throw badInput(sequence.name(), files.size() + " frames, none of which counts");
+            throw badInput(sequence.name(), names.size() + " frames, none of which counts");
         }
-        List<Frame> frames = IntStream.range(skipped, files.size() - skipped)
+        List<Frame> frames = IntStream.range(skipped, names.size() - skipped)
                 .parallel()
-                .mapToObj(i -> compare(masks.read(files.get(i)), objects, found.apply(names.get(i))))
+                .mapToObj(i -> compare(masks.read(names.get(i)), objects, found.apply(names.get(i))))
                 .toList();
         Frame first = frames.get(0);
         if (frames.stream().anyMatch(frame -> frame.width() != first.width() || frame.height() != first.height())) {
@@ -80,7 +80,7 @@ public record DavisEvaluator(Task task, int maxProposals) {
                 new SequenceScores(frames.stream().map(Frame::scores).toList(), objects, proposals);
         return new DavisResult.Sequence(
                 sequence.name(),
-                files.size(),
+                names.size(),
                 counted,
                 first.width(),
                 first.height(),
@@ -105,7 +105,7 @@ public record DavisEvaluator(Task task, int maxProposals) {
 
     private Frame compare(LabelMap truth, int objects, Path file) {
         LabelMap found = readFound(file, truth);
-        int proposals = found.highest(LabelMap.VOID);
+        int proposals = found.highest(found.voidLabel());
         int limit = task == Task.UNSUPERVISED ? maxProposals : objects;
         if (proposals > limit) {
             String allowed = task == Task.UNSUPERVISED

@@ -1,6 +1,7 @@
 package io.flowcut.activities.evaluation.davis;
 
 import io.flowcut.activities.objects.LabelMap;
+import java.util.Arrays;
 
 /**
  * J and F of every true object with every found one, in one frame.
@@ -17,11 +18,11 @@ record FrameScores(int found, double[][] region, double[][] contour) {
      * @param found labels of the same size, without void pixels
      */
     static FrameScores compare(LabelMap truth, int objects, LabelMap found) {
-        int foundObjects = found.highest(LabelMap.VOID);
+        int foundObjects = found.highest(found.voidLabel());
         long[][] shared = sharedPixels(truth, objects, found, foundObjects);
         Boundary[] trueBoundaries = Boundary.ofLabels(truth, objects);
         Boundary[] foundBoundaries = Boundary.ofLabels(found, foundObjects);
-        int[] trueAreas = truth.areas();
+        int[] trueAreas = Arrays.copyOf(truth.areas(), objects + 1);
         int[] foundAreas = found.areas();
         double[][] region = new double[objects + 1][foundObjects + 1];
         double[][] contour = new double[objects + 1][foundObjects + 1];
@@ -39,23 +40,19 @@ record FrameScores(int found, double[][] region, double[][] contour) {
 
     /** What is found outside the void pixels of the truth, which then count for nobody. */
     static LabelMap outsideVoid(LabelMap truth, LabelMap found) {
-        byte[] kept = found.labels().clone();
-        for (int i = 0; i < kept.length; i++) {
-            if ((truth.labels()[i] & 0xff) == LabelMap.VOID) {
-                kept[i] = 0;
-            }
-        }
-        return new LabelMap(found.width(), found.height(), kept);
+        return LabelMap.of(
+                found.width(),
+                found.height(),
+                found.isDeep(),
+                i -> truth.label(i) == truth.voidLabel() ? 0 : found.label(i));
     }
 
     private static long[][] sharedPixels(LabelMap truth, int objects, LabelMap found, int foundObjects) {
         long[][] shared = new long[objects + 1][foundObjects + 1];
-        byte[] trueLabels = truth.labels();
-        byte[] foundLabels = found.labels();
-        for (int i = 0; i < trueLabels.length; i++) {
-            int object = trueLabels[i] & 0xff;
+        for (int i = 0; i < truth.labels().length; i++) {
+            int object = truth.label(i);
             if (object != 0 && object <= objects) {
-                shared[object][foundLabels[i] & 0xff]++;
+                shared[object][found.label(i)]++;
             }
         }
         return shared;

@@ -9,7 +9,6 @@ import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.objects.LabelMap;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -66,15 +65,15 @@ public final class SingleObjectEvaluator {
      */
     public Sequence evaluate(Clip clip, Path found) {
         MaskFolder masks = new MaskFolder(clip.masks());
-        Map<String, Path> files = masks.files();
+        List<String> files = masks.names();
         if (files.size() < 3) {
             throw badInput(
                     clip.masks().toString(), files.size() + " frames, of which the first and the last do not count");
         }
-        List<Map.Entry<String, Path>> counted = List.copyOf(files.entrySet()).subList(1, files.size() - 1);
+        List<String> counted = files.subList(1, files.size() - 1);
         Function<String, Path> foundMask = FrameFiles.maskOf(found);
         List<Frame> frames = counted.parallelStream()
-                .map(file -> compare(masks.read(file.getValue()).asOneObject(), foundMask.apply(file.getKey())))
+                .map(file -> compare(masks.read(file).asOneObject(), foundMask.apply(file)))
                 .toList();
         List<FrameScores> tracks = frames.stream().map(Frame::tracks).toList();
         int highest = tracks.stream().mapToInt(FrameScores::found).max().orElse(0);
@@ -83,7 +82,7 @@ public final class SingleObjectEvaluator {
                 new SequenceScores(frames.stream().map(Frame::together).toList(), 1, 1);
         return new Sequence(
                 clip,
-                counted.stream().map(Map.Entry::getKey).toList(),
+                counted,
                 single.byLabel().get(0),
                 together.byLabel().get(0),
                 single.assigned().get(0));

@@ -50,9 +50,7 @@ public final class WorstFrames {
 
     private static void draw(ContactSheet sheet, Cell cell, Path found) {
         Clip clip = cell.clip();
-        LabelMap object = new MaskFolder(clip.masks())
-                .read(FrameFiles.maskOf(clip.masks()).apply(cell.frame()))
-                .asOneObject();
+        LabelMap object = new MaskFolder(clip.masks()).read(cell.frame()).asOneObject();
         MaskOverlay overlay = new MaskOverlay(
                 image(Optional.ofNullable(clip.frames().get(cell.frame())), object.width(), object.height()));
         PalettePng.read(FrameFiles.maskOf(found.resolve(clip.name())).apply(cell.frame()))

@@ -2,6 +2,7 @@ package io.flowcut.activities.evaluation.mot;
 
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.benchmark.CellTracking;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -53,23 +54,23 @@ record Sequence(
         return kind != Kind.MASKS;
     }
 
-    /** PNG masks, whose void pixels are an ignore region. */
+    /** Label images, whose void pixels are an ignore region. */
     static Sequence ofMasks(Path folder) {
         MaskFolder masks = new MaskFolder(folder);
-        List<Path> files = List.copyOf(masks.files().values());
+        List<String> files = masks.names();
         FrameSize size = masks.size();
         IntFunction<List<MotDetection>> detections = frame -> {
             LabelMap map = masks.read(files.get(frame - 1), size);
             List<MotDetection> found = new ArrayList<>();
             map.objects().forEach((id, mask) -> found.add(MotDetection.of(id, null, mask)));
-            found.add(MotDetection.of(LabelMap.VOID, null, /* ignored= */ true, map.mask(LabelMap.VOID)));
+            found.add(MotDetection.of(map.voidLabel(), null, /* ignored= */ true, map.mask(map.voidLabel())));
             return found;
         };
         return new Sequence(
                 folder,
                 IntStream.rangeClosed(1, files.size()).toArray(),
                 detections,
-                List.copyOf(masks.files().keySet()),
+                ComputedList.of(files, CellTracking::numbered),
                 Map.of(),
                 size,
                 Kind.MASKS);
@@ -97,7 +98,7 @@ record Sequence(
                 source,
                 IntStream.rangeClosed(1, video.frames()).toArray(),
                 detections,
-                ComputedList.of(dataset.frameNames(video), Location::stemOfPath),
+                ComputedList.of(dataset.frameNames(video), file -> CellTracking.numbered(Location.stemOfPath(file))),
                 Map.of(),
                 new FrameSize(video.width(), video.height()),
                 Kind.MASKS);

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * YouTube-VIS    annotations.json, instances.json, SET.json or SET/instances.json, with JPEGImages beside it
  * DAVIS          Annotations/480p/SEQ/FRAME.png or Annotations_unsupervised, JPEGImages/480p/SEQ, and ImageSets/2017/SET.txt
  * PNG masks      SEQ/FRAME.png or SEQ/masks/FRAME.png
+ * Cell tracking  SEQ_GT/TRA or SEQ_RES
  * MOTChallenge   SEQ/gt/gt.txt, gt/SEQ.txt, instances_txt/SEQ.txt, data/SEQ.txt or SEQ.txt
  * </pre>
  */
@@ -57,6 +58,9 @@ public final class DatasetFinder {
     /** @param set the split of a dataset that has several, such as val; empty for the usual one */
     public static LabelledDataset open(Path path, Optional<String> set) {
         Path found = existing(path).toAbsolutePath().normalize();
+        if (MaskFolder.isStack(found)) {
+            return new PngDataset(List.of(clip(found)));
+        }
         Stream<String> ofSets = set.map(List::of).orElse(USUAL_SETS).stream()
                 .flatMap(name -> Stream.of(name + ".json", name + "/instances.json"));
         Optional<Path> json = Files.isRegularFile(found)
@@ -68,13 +72,40 @@ public final class DatasetFinder {
                     VisFile.open(json.get()),
                     folderIn(json.get().resolveSibling(""), "JPEGImages", name + "/JPEGImages"));
         }
-        if (!isDavis(found) && !FrameFiles.of(found).isEmpty()) {
-            return new PngDataset(List.of(new Clip(found.getFileName().toString(), found)));
+        if (!isDavis(found) && MaskFolder.isOne(found)) {
+            return new PngDataset(List.of(clip(found)));
+        }
+        List<Clip> cells = cells(found, "_RES", "_GT/TRA");
+        if (!cells.isEmpty()) {
+            return new PngDataset(cells);
         }
         if (subfolders(found).isEmpty()) {
             throw badInput(path, "no dataset; looked for a YouTube-VIS file, DAVIS, and folders of palette PNGs");
         }
         return new PngDataset(davis(found, UNSUPERVISED, set.orElse("val")));
+    }
+
+    /** The label images of one video, under its name. */
+    private static Clip clip(Path masks) {
+        Location place = Location.of(masks);
+        String name = MaskFolder.isStack(masks) ? Location.stem(place.name()) : place.name();
+        return new Clip(
+                CellTracking.video(place.parent().name() + "/" + place.name()).orElse(name), masks);
+    }
+
+    /** The sequences of the Cell Tracking Challenge in a folder, of the first of some kinds that it has. */
+    private static List<Clip> cells(Path folder, String... kinds) {
+        return Stream.of(kinds)
+                .map(kind -> subfolders(folder).stream()
+                        .map(name -> name.replaceFirst("_(GT|RES)$", "") + kind)
+                        .distinct()
+                        .map(folder::resolve)
+                        .filter(MaskFolder::isOne)
+                        .map(DatasetFinder::clip)
+                        .toList())
+                .filter(clips -> !clips.isEmpty())
+                .findFirst()
+                .orElse(List.of());
     }
 
     /**
@@ -109,6 +140,10 @@ public final class DatasetFinder {
 
     /** All clips of a folder, whatever lists it has. In a DAVIS tree, the folder {@code Ignore} marks what does not count. */
     public static List<Clip> clips(Path folder) {
+        List<Clip> cells = cells(folder, "_GT/TRA", "_RES");
+        if (!cells.isEmpty()) {
+            return cells;
+        }
         Path masks = masks(folder, UNSUPERVISED);
         List<String> names = subfolders(masks);
         if (names.isEmpty()) {
@@ -175,8 +210,8 @@ public final class DatasetFinder {
     /** The text file or else the folder of PNG masks of each sequence of a tracking benchmark, by its name. */
     public static Map<String, Path> groundTruth(Path path, boolean preferMasks) {
         Map<String, Path> texts = motTexts(path);
-        if (texts.isEmpty() && !FrameFiles.of(path).isEmpty()) {
-            return Map.of(Location.of(path).name(), path);
+        if (texts.isEmpty() && MaskFolder.isOne(path)) {
+            return Map.of(clip(path).name(), path);
         }
         if (!texts.isEmpty() && !(preferMasks && isDavis(path))) {
             return texts;
@@ -192,7 +227,8 @@ public final class DatasetFinder {
     public static Map<String, Path> motTexts(Path path) {
         Stream<Stream<Path>> single = Stream.of(
                 Stream.of(existing(path))
-                        .filter(file -> !Location.of(file).name().matches("(?is).*\\.json")),
+                        .filter(file ->
+                                !Location.of(file).name().matches("(?is).*\\.json") && !MaskFolder.isStack(file)),
                 fileIn(path, Stream.of(IN_SEQUENCE)).stream(),
                 FrameFiles.entries(path).flatMap(sequence -> fileIn(sequence, Stream.of(IN_SEQUENCE)).stream()));
         return Stream.concat(
@@ -207,8 +243,9 @@ public final class DatasetFinder {
 
     private static Stream<Path> textsIn(Path folder) {
         return FrameFiles.entries(folder)
-                .filter(file ->
-                        Location.of(file).name().matches("(?is)(?!(labels|classes|readme|license)\\.txt$).*\\.txt"));
+                .filter(file -> Location.of(file)
+                        .name()
+                        .matches("(?is)(?!(labels|classes|readme|license|(man|res)_track)\\.txt$).*\\.txt"));
     }
 
     private static String sequenceName(Path file) {

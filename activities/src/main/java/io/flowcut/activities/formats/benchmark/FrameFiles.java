@@ -27,6 +27,7 @@ public final class FrameFiles {
     private static final long MAX_PIXELS = 1L << 26;
     private static final Set<String> IMAGES = Set.of("jpg", "jpeg", "png", "bmp");
     private static final Set<String> MASKS = Set.of("png");
+    private static final Set<String> TIFFS = Set.of("tif", "tiff");
 
     private FrameFiles() {}
 
@@ -36,12 +37,15 @@ public final class FrameFiles {
     }
 
     /**
-     * The PNG files of a folder by their names without ending, in natural order.
+     * The PNG or else the TIFF files of a folder by their names without ending, in natural order.
      *
      * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when it cannot be read or holds none
      */
     public static Map<String, Path> masks(Path folder) {
         Map<String, Path> masks = of(folder, MASKS);
+        if (masks.isEmpty()) {
+            of(folder, TIFFS).forEach((name, file) -> masks.put(CellTracking.frame(name), file));
+        }
         if (masks.isEmpty()) {
             throw badInput(folder, "no such folder, or no PNG in it");
         }
@@ -54,7 +58,8 @@ public final class FrameFiles {
      * is taken, wherever the file system lists it.
      */
     public static Map<String, Path> of(Path folder) {
-        return of(folder, IMAGES);
+        Map<String, Path> usual = of(folder, IMAGES);
+        return usual.isEmpty() ? of(folder, TIFFS) : usual;
     }
 
     private static Map<String, Path> of(Path folder, Set<String> endings) {

@@ -3,24 +3,46 @@ package io.flowcut.activities.formats.benchmark;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.output.LabelTiff;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.video.FrameSource;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
-/** The masks of a video, a PNG a frame. Thread-safe. */
+/** The label images of a video: a folder with a PNG or TIFF file a frame, or a TIFF stack. Thread-safe. */
 public final class MaskFolder {
     /** So many images say whether the masks have soft edges. */
     private static final int SAMPLES = 8;
 
-    private final Map<String, Path> files;
+    private final Map<String, Path> files = new LinkedHashMap<>();
+
+    /** The place of each frame of a stack. */
+    private final Map<String, Long> pages = new HashMap<>();
+
     private final boolean soft;
 
-    /** @throws io.flowcut.workflows.error.FlowCutException of type BadInput when it cannot be read or holds no PNG */
+    /** @throws io.flowcut.workflows.error.FlowCutException of type BadInput when it cannot be read or holds no label image */
     public MaskFolder(Path folder) {
-        files = FrameFiles.masks(folder);
-        List<Path> all = List.copyOf(files.values());
+        if (isStack(folder)) {
+            try (Tiff tiff = tiff(folder)) {
+                for (long page : LabelTiff.frames(tiff, () -> {})) {
+                    pages.put(FrameSource.numbered(files.size()), page);
+                    files.put(FrameSource.numbered(files.size()), folder);
+                }
+            }
+        } else {
+            files.putAll(FrameFiles.masks(folder));
+        }
+        List<Path> all = files.values().stream()
+                .filter(file -> !Tiff.isNamedLikeOne(file.toString()))
+                .toList();
         int step = (all.size() + SAMPLES - 1) / SAMPLES;
         boolean found = false;
         for (int i = 0; i < all.size() && !found && (i > 0 || PalettePng.isGrey(all.get(0))); i += step) {
@@ -29,27 +51,57 @@ public final class MaskFolder {
         soft = found;
     }
 
-    /** The files by their names without ending, in natural order. */
-    public Map<String, Path> files() {
-        return files;
+    static boolean isStack(Path path) {
+        return Tiff.isNamedLikeOne(path.toString()) && Files.isRegularFile(path);
     }
 
-    /** Reads one of the files. */
-    public LabelMap read(Path file) {
-        return soft ? PalettePng.readSoft(file) : PalettePng.read(file);
+    /** Whether a path is the label images of one video, and not a folder of several. */
+    public static boolean isOne(Path path) {
+        return isStack(path) || !FrameFiles.of(path).isEmpty();
+    }
+
+    private static Tiff tiff(Path file) {
+        return new Tiff(file.toString(), file.toFile().length(), () -> Files.newInputStream(file));
+    }
+
+    /** The names of the frames, in natural order. */
+    public List<String> names() {
+        return List.copyOf(files.keySet());
+    }
+
+    public boolean has(String frame) {
+        return files.containsKey(frame);
+    }
+
+    public Path file(String frame) {
+        return Objects.requireNonNull(files.get(frame));
+    }
+
+    public LabelMap read(String frame) {
+        Path file = file(frame);
+        if (!Tiff.isNamedLikeOne(file.toString())) {
+            return soft ? PalettePng.readSoft(file) : PalettePng.read(file);
+        }
+        try (Tiff tiff = tiff(file)) {
+            long[] own = pages.containsKey(frame) ? new long[] {pages.get(frame)} : LabelTiff.frames(tiff, () -> {});
+            if (own.length > 1) {
+                throw tiff.broken("a stack among the label images of a folder; name it alone");
+            }
+            return LabelTiff.read(tiff, own[0]);
+        }
     }
 
     /** The size of the first mask. */
     public FrameSize size() {
-        LabelMap first = read(files.values().iterator().next());
+        LabelMap first = read(files.keySet().iterator().next());
         return new FrameSize(first.width(), first.height());
     }
 
-    /** Reads one of the files, which must have this size. */
-    public LabelMap read(Path file, FrameSize size) {
-        LabelMap map = read(file);
+    /** Reads a frame, which must have this size. */
+    public LabelMap read(String frame, FrameSize size) {
+        LabelMap map = read(frame);
         if (map.width() != size.width() || map.height() != size.height()) {
-            throw badInput(file, map.width() + "x" + map.height() + " among frames of " + size);
+            throw badInput(file(frame), map.width() + "x" + map.height() + " among frames of " + size);
         }
         return map;
     }

@@ -2,22 +2,30 @@ package io.flowcut.activities.formats.benchmark;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.TrackMask;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Palette PNGs, one a frame, in a folder for each video: DAVIS in all its layouts, and what FlowCut writes. Where there
+ * Label images, a {@link MaskFolder} for each video: DAVIS in all its layouts, the Cell Tracking Challenge, and what FlowCut writes. Where there
  * are images, they say which frames there are, since some of DAVIS has ground truth for the first frame alone.
  */
 final class PngDataset implements LabelledDataset {
@@ -34,9 +42,19 @@ final class PngDataset implements LabelledDataset {
         }
     }
 
-    private static Map<String, Path> frames(Clip clip) {
-        Map<String, Path> images = clip.frames();
-        return images.isEmpty() ? FrameFiles.masks(clip.masks()) : images;
+    /** The file of each frame by its name; for a page of a stack, the name that it would have. */
+    private static Map<String, String> frames(Clip clip) {
+        Map<String, String> frames = new LinkedHashMap<>();
+        clip.frames()
+                .forEach((name, file) -> frames.put(name, file.getFileName().toString()));
+        if (frames.isEmpty()) {
+            MaskFolder masks = new MaskFolder(clip.masks());
+            for (String name : masks.names()) {
+                String file = masks.file(name).getFileName().toString();
+                frames.put(name, Tiff.isNamedLikeOne(file) ? name + ".png" : file);
+            }
+        }
+        return frames;
     }
 
     @Override
@@ -47,7 +65,7 @@ final class PngDataset implements LabelledDataset {
     @Override
     public List<String> frameNames(LabelledVideo video) {
         return frames(clips.get(video.index())).values().stream()
-                .map(file -> video.name() + "/" + file.getFileName())
+                .map(file -> video.name() + "/" + file)
                 .toList();
     }
 
@@ -61,21 +79,30 @@ final class PngDataset implements LabelledDataset {
         Clip clip = clips.get(video.index());
         Map<Integer, List<TrackMask>> byLabel = new TreeMap<>();
         MaskFolder folder = new MaskFolder(clip.masks());
-        Map<String, Path> unread = FrameFiles.masks(clip.masks());
+        Set<String> unread = new LinkedHashSet<>(folder.names());
         List<String> names = List.copyOf(frames(clip).keySet());
         for (int i = 0; i < names.size(); i++) {
             int frame = i;
-            Path file = unread.remove(names.get(frame));
-            if (file != null) {
-                LabelMap map = folder.read(file, new FrameSize(video.width(), video.height()));
+            if (unread.remove(names.get(frame))) {
+                LabelMap map = folder.read(names.get(frame), new FrameSize(video.width(), video.height()));
                 map.objects()
                         .forEach((label, mask) -> byLabel.computeIfAbsent(label, key -> new ArrayList<>())
                                 .add(new TrackMask(frame, mask, 1)));
             }
         }
         if (!unread.isEmpty()) {
-            throw badInput(unread.values().iterator().next(), "there is no image of this name");
+            throw badInput(folder.file(unread.iterator().next()), "there is no image of this name");
         }
-        byLabel.forEach((label, masks) -> consumer.accept(new LabelledTrack(label, VisFile.FOREGROUND.id(), 1, masks)));
+        Map<Long, Long> parents = new HashMap<>();
+        for (String name : CellTracking.LISTS) {
+            Location list = Location.of(clip.masks().resolve(name));
+            DiskFiles.FAST
+                    .read(list)
+                    .ifPresent(bytes -> parents.putAll(
+                            CellTracking.parents(list.toString(), TextFile.text(list.toString(), bytes))));
+        }
+        parents.values().removeIf(parent -> !byLabel.containsKey(parent.intValue()));
+        byLabel.forEach((label, masks) -> consumer.accept(new LabelledTrack(
+                label, VisFile.FOREGROUND.id(), 1, /* crowd= */ false, masks, parents.getOrDefault((long) label, 0L))));
     }
 }

@@ -113,8 +113,10 @@ public final class DatasetImages {
 
     /** The video as it was read when it was labelled. */
     private VideoInfo labelled(SourceVideo source) {
-        VideoInfo now = new VideoProber(storage)
-                .probe(new VideoSource(source.videoId(), source.uri(), Optional.empty()).with(settings(source)));
+        VideoProber prober = new VideoProber(storage);
+        VideoInfo now = prober.probe(prober.asLabelled(
+                new VideoSource(source.videoId(), source.uri(), Optional.empty()).with(settings(source)),
+                source.digest()));
         return EarlierReading.of(now, source.digest(), source.width(), source.height(), storage.artifacts())
                 .orElseThrow(() -> FlowCutException.badInput(
                         source.uri(), "not the video that was labelled: its content changed since"));

@@ -27,7 +27,7 @@ import java.util.Map;
  * Pixels that were not looked at are void.
  */
 final class DavisExport {
-    /** The most objects that a palette has room for. */
+    /** The most objects that an image has room for. From 255 on, it is grey with 16 bits. */
     private static final int MAX_OBJECTS = LayeredMasks.MAX_LABEL;
 
     private DavisExport() {}
@@ -42,7 +42,7 @@ final class DavisExport {
         for (LabelledVideo video : dataset.videos()) {
             List<LabelledTrack> tracks = dataset.tracks(video);
             if (tracks.size() > MAX_OBJECTS) {
-                throw badInput(video.name(), tracks.size() + " objects, but a palette PNG has room for " + MAX_OBJECTS);
+                throw badInput(video.name(), tracks.size() + " objects, but a PNG has room for " + MAX_OBJECTS);
             }
             tracks.sort(Comparator.comparingDouble(LabelledTrack::score).reversed());
             write(dataset, video, tracks, output);

@@ -15,6 +15,8 @@ public enum ExportFormat {
     mp4(Unit.FRAMES, VideoExport::write),
     ytvis(Unit.TRACKS, YouTubeVisExport::write),
     davis(Unit.FRAMES, DavisExport::write),
+    tiff(Unit.TRACKS, LabelImageExport::writeStacks),
+    ctc(Unit.FRAMES, LabelImageExport::writeChallenge),
     rle(Unit.TRACKS, RleExport::write),
     examples(Unit.TRACKS, ExampleExport::write);
 

@@ -9,11 +9,12 @@ public enum LabelFormat {
     YOLO("YOLO labels"),
     LABELME("LabelMe"),
     VOC("Pascal VOC"),
-    PNG("PNG masks");
+    PNG("PNG masks"),
+    TIFF("TIFF label images");
 
     /** Completes "expected ...". */
     static final String ALL =
-            "MOTChallenge text, a YOLO folder, COCO or YouTube-VIS JSON, CVAT XML, LabelMe, Pascal VOC or PNG masks";
+            "MOTChallenge text, a YOLO folder, COCO or YouTube-VIS JSON, CVAT XML, LabelMe, Pascal VOC, or PNG or TIFF masks";
 
     private final String title;
 

@@ -67,7 +67,7 @@ final class LabelFormats {
             case CVAT -> files.stream().<LabelReader>map(CvatLabels::new).toList();
             case LABELME -> List.of(new LabelMeLabels(files, folder, options, progress));
             case VOC -> List.of(new VocLabels(files, folder, progress));
-            case PNG -> List.of(new PngLabels(folder.fetch(files), folder));
+            case PNG, TIFF -> List.of(new PngLabels(format, folder.fetch(files), folder));
         };
     }
 
@@ -95,9 +95,12 @@ final class LabelFormats {
     private void recognise() {
         folder.fetch(fresh(".*\\.json")).forEach(this::json);
         folder.fetch(fresh(".*\\.xml")).forEach(this::xml);
-        text(folder.fetch(fresh(".*\\.(txt|csv|tsv)")));
+        text(folder.fetch(fresh("(?!.*/(man|res)_track\\.txt$).*\\.(txt|csv|tsv)")));
         fresh(".*/" + VocLabels.INSTANCES + "/.*\\.png").forEach(file -> add(LabelFormat.VOC, file));
         masks(fresh(".*\\.png"));
+        if (found.keySet().stream().noneMatch(options::allows)) {
+            tiffs(fresh(".*\\.tiff?"));
+        }
         fresh(".*\\.npy");
     }
 
@@ -216,12 +219,11 @@ final class LabelFormats {
 
     /** Frames may be PNG files as well, and lie beside labels of any format. One file of a folder tells what the folder holds. */
     private void masks(List<LabelFile> files) {
-        Map<Location, List<LabelFile>> byFolder = files.stream()
-                .collect(Collectors.groupingBy(
-                        file -> file.location().parent(), LinkedHashMap::new, Collectors.toList()));
+        Map<Location, List<LabelFile>> byFolder = byFolder(files);
         boolean alone = found.keySet().stream().noneMatch(options::allows);
         boolean told = options.formats().equals(Set.of(LabelFormat.PNG)) && byFolder.size() == 1;
         List<LabelFile> masks = new ArrayList<>();
+        List<LabelFile> deep = new ArrayList<>();
         byFolder.forEach((place, some) -> {
             progress.finished(0);
             LabelFile file = some.get(some.size() / 2);
@@ -232,12 +234,48 @@ final class LabelFormats {
             switch (PngLabels.contentOf(file)) {
                 case PALETTE -> masks.addAll(some);
                 case GREY -> masks.addAll(alone ? some : List.of());
-                case DEEP -> foreign.add("label images of 16 bits, as MOTS has them");
+                case DEEP -> {
+                    if (place.names().stream()
+                            .skip(Math.max(0, place.names().size() - 2))
+                            .anyMatch("instances"::equals)) {
+                        foreign.add("MOTS's images of 16 bits, whose numbers hold classes as well");
+                    } else if (alone) {
+                        deep.addAll(some);
+                    }
+                }
                 case COLOURS -> foreign.add("masks in RGB colours, without a palette");
                 case FRAME -> masks.addAll(told ? some : List.of());
             }
         });
-        preferring(preferring(masks, "/Annotations/"), "/480p/").forEach(file -> add(LabelFormat.PNG, file));
+        // Beside other masks, images of 16 bits are more likely depths.
+        preferring(preferring(masks.isEmpty() ? deep : masks, "/Annotations/"), "/480p/")
+                .forEach(file -> add(LabelFormat.PNG, file));
+    }
+
+    /** Each stack tells what it holds itself, since those of frames and of labels often share a folder. */
+    private void tiffs(List<LabelFile> files) {
+        boolean told = options.formats().equals(Set.of(LabelFormat.TIFF));
+        byFolder(files.stream()
+                        .filter(file -> !isVideo.test(file.location())
+                                && !isVideo.test(file.location().parent()))
+                        .toList())
+                .forEach((place, some) -> {
+                    LabelFile sample = some.get(some.size() / 2);
+                    for (List<LabelFile> alike : PngLabels.isStack(sample)
+                            ? some.stream().map(List::of).toList()
+                            : List.of(some)) {
+                        progress.finished(0);
+                        if (told || PngLabels.holdsLabels(alike.get(alike.size() / 2))) {
+                            alike.forEach(file -> add(LabelFormat.TIFF, file));
+                        }
+                    }
+                });
+    }
+
+    private static Map<Location, List<LabelFile>> byFolder(List<LabelFile> files) {
+        return files.stream()
+                .collect(Collectors.groupingBy(
+                        file -> file.location().parent(), LinkedHashMap::new, Collectors.toList()));
     }
 
     /** Those in a folder of this name, if there are any. */

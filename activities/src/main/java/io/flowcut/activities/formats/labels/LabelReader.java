@@ -1,6 +1,7 @@
 package io.flowcut.activities.formats.labels;
 
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /**
@@ -28,6 +29,11 @@ interface LabelReader {
     /** Whether tracks say themselves where they end. In other formats, an object is gone where an image with labels lacks it. */
     default boolean marksOutside() {
         return false;
+    }
+
+    /** By identity, the object that one of a file's objects divided from. */
+    default Map<Long, Long> parents(LabelFile file) {
+        return Map.of();
     }
 
     /** Hands over all labels, in no particular order of frames. */

@@ -7,6 +7,7 @@ import io.flowcut.activities.formats.labels.ReadOptions.Variant;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
@@ -114,8 +115,13 @@ public final class LabelSet {
         return switch (format()) {
             case YOLO, LABELME, VOC -> images.namedLike(file);
             case COCO, YTVIS, CVAT -> image.frame() < 0 ? images.namedIn(file, image.name()) : Optional.empty();
-            case MOT, PNG -> Optional.empty();
+            case MOT, PNG, TIFF -> Optional.empty();
         };
+    }
+
+    /** By identity, the object that one of a file's objects divided from. */
+    public Map<Long, Long> parents(LabelFile file) {
+        return options.has(Variant.NO_IDENTITIES) ? Map.of() : readers.get(0).parents(file);
     }
 
     /** The caller counts the labels that it uses, and those that it leaves out. */

@@ -2,24 +2,37 @@ package io.flowcut.activities.formats.labels;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.benchmark.CellTracking;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.ImageDecoder;
 import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.image.Tiff;
+import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.LabelTiff;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.awt.image.Raster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.IntUnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** PNG masks as in DAVIS: the palette index of a pixel is the identity of its object, and 255 is ignored. */
+/** Label images: the number of a pixel is the identity of its object. They are PNG files as in DAVIS, TIFF files and stacks, or those of the {@link CellTracking} Challenge. */
 final class PngLabels implements LabelReader {
     private static final Logger LOG = LoggerFactory.getLogger(PngLabels.class);
 
@@ -29,7 +42,13 @@ final class PngLabels implements LabelReader {
     /** Where a PNG file has its bits a sample, followed by its colour type. */
     private static final int DEPTH = 24;
 
+    /** Cellpose and the challenge's true segmentation number the objects of each image anew. */
+    private static final Pattern NO_IDENTITIES = Pattern.compile("(?s).*(_cp_masks\\.\\w+|_GT/SEG/[^/]*)");
+
+    private final LabelFormat format;
+    private final LabelFolder folder;
     private final List<LabelFile> files;
+    private boolean unidentified;
 
     /** YouTube-VOS's meta.json, which gives the class of each object; a missing node without it. */
     private final JsonNode meta;
@@ -43,7 +62,9 @@ final class PngLabels implements LabelReader {
         COLOURS
     }
 
-    PngLabels(List<LabelFile> files, LabelFolder folder) {
+    PngLabels(LabelFormat format, List<LabelFile> files, LabelFolder folder) {
+        this.format = format;
+        this.folder = folder;
         this.files = files;
         meta = folder.matching(".*/meta\\.json").stream()
                 .min(Comparator.comparingInt(file -> file.name().length()))
@@ -67,20 +88,62 @@ final class PngLabels implements LabelReader {
                 ? Content.PALETTE
                 : type != 0 ? Content.COLOURS : png[DEPTH] > 8 ? Content.DEEP : Content.GREY;
         try {
-            return isFlat(decode(file.toString(), png)) ? content : Content.FRAME;
+            return (content == Content.DEEP
+                            ? isFlat(PalettePng.decode(png, file.toString()))
+                            : isFlat(decode(file.toString(), png)))
+                    ? content
+                    : Content.FRAME;
         } catch (FlowCutException e) {
             LOG.debug("a damaged image is judged by its header: {}", e.getMessage());
             return content == Content.COLOURS ? Content.FRAME : content;
         }
     }
 
+    static boolean isStack(LabelFile file) {
+        try (Tiff tiff = tiff(file)) {
+            return TiffStack.isStack(tiff);
+        }
+    }
+
+    /** Whether a TIFF file shows labels, and not frames. One that cannot be read does, so that it is refused with the cause. */
+    static boolean holdsLabels(LabelFile file) {
+        try (Tiff tiff = tiff(file)) {
+            Raster page = tiff.read(tiff.first(), /* shown= */ false);
+            int width = page.getWidth();
+            return page.getNumBands() == 1
+                    && isFlat(
+                            i -> Float.floatToIntBits(page.getSampleFloat(i % width, i / width, 0)),
+                            width * page.getHeight(),
+                            1,
+                            width);
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.BAD_INPUT);
+            return true;
+        }
+    }
+
+    private static Tiff tiff(LabelFile file) {
+        // A file in a zip cannot skip.
+        return new Tiff(
+                file.toString(),
+                file.size(),
+                file instanceof ZippedFile ? () -> Files.newInputStream(file.path()) : file::open);
+    }
+
+    private static boolean isFlat(LabelMap map) {
+        return isFlat(map::label, map.labels().length, 1, map.width());
+    }
+
     private static boolean isFlat(RgbImage image) {
-        byte[] samples = image.pixels();
-        int row = 3 * image.width();
-        long flat = IntStream.range(0, samples.length - row)
-                .filter(i -> samples[i] == samples[i + 3] && samples[i] == samples[i + row])
+        return isFlat(i -> image.pixels()[i], image.pixels().length, 3, 3 * image.width());
+    }
+
+    private static boolean isFlat(IntUnaryOperator sample, int samples, int pixel, int row) {
+        long flat = IntStream.range(0, samples - row)
+                .filter(i -> sample.applyAsInt(i) == sample.applyAsInt(i + pixel)
+                        && sample.applyAsInt(i) == sample.applyAsInt(i + row))
                 .count();
-        return flat >= FLAT * (samples.length - row);
+        return flat >= FLAT * (samples - row);
     }
 
     static RgbImage decode(String source, byte[] png) {
@@ -110,22 +173,65 @@ final class PngLabels implements LabelReader {
 
     @Override
     public LabelFormat format() {
-        return LabelFormat.PNG;
+        return format;
+    }
+
+    @Override
+    public List<String> variant() {
+        return unidentified ? List.of("the numbers of each image hold for it alone, as its name shows") : List.of();
+    }
+
+    @Override
+    public OptionalInt firstFrame() {
+        return files.stream().allMatch(file -> sequence(file).isPresent()) ? OptionalInt.of(0) : OptionalInt.empty();
+    }
+
+    private static Optional<String> sequence(LabelFile file) {
+        return CellTracking.video(file.name().replaceFirst("/[^/]*$", ""));
+    }
+
+    @Override
+    public Map<Long, Long> parents(LabelFile file) {
+        return CellTracking.LISTS.stream()
+                .flatMap(name -> folder.find(file.location().parent().resolve(name)).stream())
+                .findFirst()
+                .map(list -> CellTracking.parents(list.toString(), list.text()))
+                .orElse(Map.of());
     }
 
     @Override
     public void read(LabelSink sink) {
         for (LabelFile file : files) {
-            LabelMap map = PalettePng.decode(file.bytes(), file.toString());
-            Label.Image image = Label.Image.named(file.name(), map.width(), map.height());
-            JsonNode objects =
-                    meta.path("videos").path(file.location().parent().name()).path("objects");
-            sink.accept(file, Label.of(image));
-            map.objects().forEach((index, mask) -> {
-                String category =
-                        objects.path(index.toString()).path("category").textValue();
-                sink.accept(file, new Label(image, (long) index, category, Shape.of(mask)));
-            });
+            // Tools append a word to the name of the image.
+            String name = file.name().replaceFirst("_cp_masks(?=\\.\\w+$)", "");
+            if (format == LabelFormat.PNG) {
+                hand(file, name, -1, PalettePng.decode(file.bytes(), file.toString()), sink);
+                continue;
+            }
+            String stem = CellTracking.frame(Location.stemOfPath(name).replaceFirst("(?i)[-_](masks?|labels?)$", ""));
+            String above = sequence(file)
+                    .map(video -> video + "/" + file.location().parent().name() + "/")
+                    .orElse(name.substring(0, name.lastIndexOf('/') + 1));
+            try (Tiff tiff = tiff(file)) {
+                long[] pages = LabelTiff.frames(tiff, () -> {});
+                for (int i = 0; i < pages.length; i++) {
+                    hand(file, above + stem + ".tif", pages.length == 1 ? -1 : i, LabelTiff.read(tiff, pages[i]), sink);
+                }
+            }
         }
+    }
+
+    /** @param page -1 unless the file is a stack */
+    private void hand(LabelFile file, String name, int page, LabelMap map, LabelSink sink) {
+        Label.Image image = Label.Image.named(name, map.width(), map.height()).at(page);
+        boolean identified = page >= 0 || !NO_IDENTITIES.matcher(file.name()).matches();
+        unidentified |= !identified;
+        JsonNode objects =
+                meta.path("videos").path(file.location().parent().name()).path("objects");
+        sink.accept(file, Label.of(image));
+        map.objects().forEach((index, mask) -> {
+            String category = objects.path(index.toString()).path("category").textValue();
+            sink.accept(file, new Label(image, identified ? Long.valueOf(index) : null, category, Shape.of(mask)));
+        });
     }
 }

@@ -7,6 +7,7 @@ import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.activities.formats.labels.LabelFile;
 import io.flowcut.activities.formats.labels.LabelSet;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -140,7 +141,8 @@ final class FrameSteps {
 
     /** Samples of every frame leave no room for a step. */
     private boolean coversVideo(VideoSource video, VideoLabels given) {
-        VideoSource whole = new VideoSource(video.videoId(), video.uri(), video.frameList());
+        VideoSource whole = video.with(FootageConfig.DEFAULT.inPlane(
+                video.settings().channel(), video.settings().slice()));
         return given.images().lastKey() + 2
                 >= new VideoProber(storage).length(whole).labelled().end();
     }

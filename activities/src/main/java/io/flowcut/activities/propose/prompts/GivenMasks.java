@@ -50,6 +50,7 @@ public final class GivenMasks {
         return sheet.tracks().stream()
                 .map(track ->
                         checked.contains(track.id()) ? track.scored(1) : track.scored(Math.min(track.score(), 0.99)))
+                .map(track -> track.childOf(prompts.parent(track.id())))
                 .toList();
     }
 

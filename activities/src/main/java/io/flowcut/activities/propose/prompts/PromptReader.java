@@ -267,7 +267,8 @@ public final class PromptReader {
                             : prompts.firstFrame().equals("auto") ? -1 : Integer.parseInt(prompts.firstFrame()),
                     usualFirstFrame.orElse(-1),
                     prompts.size(),
-                    labels.marksOutside());
+                    labels.marksOutside(),
+                    given.file().map(labels::parents).orElse(Map.of()));
             // A mask of a frame that --fps leaves out is only a box for the nearest one.
             boolean exact = prompts.learn()
                     && config.footage().fps() == FootageConfig.DEFAULT.fps()
@@ -276,7 +277,8 @@ public final class PromptReader {
                     place.name(),
                     StoredJson.write(store, stored),
                     !given.classes().isEmpty(),
-                    exact);
+                    exact,
+                    !stored.parents().isEmpty());
         }
     }
 }

@@ -1,10 +1,12 @@
 package io.flowcut.activities.propose.prompts;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PromptsConfig;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The labels of one video in the store. Nothing in it depends on the labels of other videos, or on where the files lay.
@@ -15,6 +17,7 @@ import java.util.List;
  * @param usualFirstFrame the same as the format defines it
  * @param size as the setting {@code prompts.size}
  * @param marksOutside as in {@link LabelReader}
+ * @param parents by identity, the object that one divided from
  */
 public record StoredPrompts(
         ArtifactRef labels,
@@ -22,7 +25,13 @@ public record StoredPrompts(
         int firstFrame,
         int usualFirstFrame,
         String size,
-        boolean marksOutside) {
+        boolean marksOutside,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Long, Long> parents) {
+
+    public StoredPrompts {
+        parents = parents == null ? Map.of() : parents;
+    }
+
     public static StoredPrompts read(ArtifactStore store, PromptsConfig.Labels labels) {
         return StoredJson.read(store, labels.stored(), StoredPrompts.class);
     }

@@ -21,6 +21,7 @@ final class VideoLabels {
     private final Map<String, String> names = new HashMap<>();
 
     private final NavigableMap<Integer, Source> images = new TreeMap<>();
+    private Optional<LabelFile> last = Optional.empty();
     private long objects;
     private int lowestNumber = Integer.MAX_VALUE;
     private boolean unnumbered;
@@ -46,6 +47,7 @@ final class VideoLabels {
         lowestNumber = number < 0 ? lowestNumber : Math.min(lowestNumber, number);
         if (label.shape().showsObject()) {
             objects++;
+            last = Optional.of(file);
             Optional.ofNullable(label.category()).ifPresent(classes::add);
             if (image.frame() < 0 && number >= 0) {
                 images.putIfAbsent(number, new Source(file, image));
@@ -57,6 +59,11 @@ final class VideoLabels {
     /** In the order in which they were added, with images that are named without folders and endings.  */
     List<Label> labels() {
         return labels;
+    }
+
+    /** One of the files that have its objects. */
+    Optional<LabelFile> file() {
+        return last;
     }
 
     long objects() {

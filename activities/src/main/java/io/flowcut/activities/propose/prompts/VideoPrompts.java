@@ -198,6 +198,12 @@ public final class VideoPrompts implements AutoCloseable {
         return ids.values().stream().reduce(0, Math::max);
     }
 
+    /** The id of the parent that the labels give a track; 0 for none. */
+    int parent(int id) {
+        // An identity that can have a parent is the id of its track.
+        return ids.getOrDefault(prompts.parents().getOrDefault((long) id, -1L), 0);
+    }
+
     /** Whether an object is gone where a frame with labels lacks it. It is not where each object is given only once. */
     boolean isComplete() {
         return complete;

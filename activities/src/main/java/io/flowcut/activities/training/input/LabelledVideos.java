@@ -29,7 +29,8 @@ public final class LabelledVideos {
 
     /** @throws FlowCutException of type BadInput when it is gone, or another than was labelled */
     public VideoInfo info(DatasetVideo video) {
-        VideoInfo info = prober.probe(new VideoSource(video.name(), video.uri(), Optional.empty()));
+        VideoInfo info = prober.probe(
+                prober.asLabelled(new VideoSource(video.name(), video.uri(), Optional.empty()), video.digest()));
         return EarlierReading.of(info, video.digest(), video.width(), video.height(), storage.artifacts())
                 .orElseThrow(() -> changed(video));
     }

@@ -117,7 +117,8 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
         int first = ranges.stream().mapToInt(LabelledFrames::first).min().orElseThrow();
         int end = ranges.stream().mapToInt(LabelledFrames::end).max().orElseThrow();
         double step = ranges.stream().mapToDouble(LabelledFrames::step).min().orElseThrow();
-        VideoSource source = new VideoSource(video.name(), video.uri(), Optional.empty());
+        VideoSource source = new VideoProber(storage)
+                .asLabelled(new VideoSource(video.name(), video.uri(), Optional.empty()), video.digest());
         if (first > 0 || end < video.frames()) {
             source = source.with(source.settings().between(first, end));
         }

@@ -59,6 +59,8 @@ final class Choices {
             throw FlowCutException.badInput(where, "\"footage\" is not an object such as {\"start\": \"1:30\"}");
         }
         ObjectNode merged = Json.COMPACT.valueToTree(ofRun);
+        // JSON leaves these out while they are 0.
+        merged.put("channel", ofRun.channel()).put("slice", ofRun.slice());
         for (Map.Entry<String, JsonNode> member : own.properties()) {
             JsonNode usualValue = merged.path(member.getKey());
             JsonNode value = typed(member.getKey(), member.getValue(), usualValue);
@@ -123,7 +125,7 @@ final class Choices {
     private Optional<VideoSource.Choice> choice(FootageConfig settings, Function<String, Location> place) {
         Map<String, ArtifactRef> masks = new HashMap<>();
         settings.masks().forEach(mask -> masks.put(mask, stored.computeIfAbsent(place.apply(mask), this::store)));
-        return Optional.of(new VideoSource.Choice(settings, masks));
+        return Optional.of(new VideoSource.Choice(settings, masks, /* stack= */ false));
     }
 
     private ArtifactRef store(Location file) {

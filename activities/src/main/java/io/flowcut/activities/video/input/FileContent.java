@@ -3,6 +3,8 @@ package io.flowcut.activities.video.input;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.image.Tiff;
+import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.video.decode.VideoContainer;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -21,7 +23,7 @@ final class FileContent {
     /** Some packets of a camera's stream, or the headers of a raw one. */
     private static final int HEAD = 1 << 16;
 
-    private static final Set<String> PICTURES = Set.of("jpeg_pipe", "png_pipe", "tiff_pipe", "bmp_pipe", "webp_pipe");
+    private static final Set<String> PICTURES = Set.of("jpeg_pipe", "png_pipe", "bmp_pipe", "webp_pipe");
     /** Sound comes in the containers of videos. What lies elsewhere is not fetched to look for a video in it. */
     private static final Set<String> SOUND =
             Set.of("m4a", "m4b", "m4r", "mka", "oga", "ogg", "opus", "spx", "wma", "aac", "mp3", "3ga");
@@ -30,7 +32,14 @@ final class FileContent {
 
     /** PICTURE, VIDEO or OTHER. */
     static InputKind kind(FileSystem files, Location file) {
-        String format = format(head(files, file));
+        byte[] head = head(files, file);
+        if (Tiff.begins(head)) {
+            try (Tiff tiff = Tiff.of(
+                    files, files.stat(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file")))) {
+                return TiffStack.isStack(tiff) ? InputKind.VIDEO : InputKind.PICTURE;
+            }
+        }
+        String format = format(head);
         if (PICTURES.contains(format)) {
             return InputKind.PICTURE;
         }

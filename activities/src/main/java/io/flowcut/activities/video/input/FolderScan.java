@@ -110,7 +110,10 @@ final class FolderScan {
                 !others.pictures().isEmpty() || listing.folders().stream().anyMatch(FolderScan::isFrameFolder);
         List<String> members = new ArrayList<>(listing.videos());
         for (String name : listing.folders()) {
-            if (!hasFrames || !isMaskFolder(name)) {
+            // The Cell Tracking Challenge has the labels of 01 in 01_GT.
+            String labelled = name.replaceFirst("_(GT|ST|RES|ERR_SEG)$", "");
+            if ((!hasFrames || !isMaskFolder(name))
+                    && (labelled.equals(name) || !listing.folders().contains(labelled))) {
                 members.add(name);
             }
         }

@@ -14,7 +14,7 @@ enum InputKind {
 
     /** What users are told that was looked for. */
     static final String LOOKED_FOR =
-            "a folder of frames (jpg, png, tif, bmp, webp), a video file (mp4, mov, mkv, mts and others), a folder of such folders or files, or a list (txt, csv, tsv, jsonl, json, manifest)";
+            "a folder of frames (jpg, png, tif, bmp, webp), a video file (mp4, mov, mkv, mts, a TIFF stack and others), a folder of such folders or files, or a list (txt, csv, tsv, jsonl, json, manifest)";
 
     private final Set<String> endings;
 

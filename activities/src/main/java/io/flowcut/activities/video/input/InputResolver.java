@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.video.input.VideoIds.Found;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
@@ -66,8 +67,9 @@ public final class InputResolver {
             String id = named.videoId();
             known.put(id, video.uri());
             video.prompts().ifPresent(path -> prompts.put(id, path));
-            videos.add(new VideoSource(
-                    id, video.uri(), video.frameList(), video.choice().or(choices::usual), Optional.empty()));
+            VideoSource source = new VideoSource(
+                    id, video.uri(), video.frameList(), video.choice().or(choices::usual), Optional.empty());
+            videos.add(Tiff.isNamedLikeOne(video.uri()) ? source.asStack() : source);
         }
         return videos;
     }

@@ -3,6 +3,7 @@ package io.flowcut.activities.video.input;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.TextFile.Row;
+import io.flowcut.activities.image.Tiff;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
@@ -168,19 +169,21 @@ final class VideoTable {
                         where,
                         row.cell(videos),
                         id,
-                        footage(row),
+                        footage(row, row.cell(videos)),
                         Optional.of(row.cell(headings.indexOf(PROMPTS))).filter(cell -> !cell.isEmpty())));
             }
         }
         return entries;
     }
 
-    private ObjectNode footage(Row row) {
+    private ObjectNode footage(Row row, String video) {
         ObjectNode footage = Json.COMPACT.createObjectNode();
         for (int column = 0; column < headings.size(); column++) {
             String heading = headings.get(column);
             String cell = row.cell(column);
-            if (SETTINGS.containsKey(heading) && !cell.isEmpty()) {
+            // The table of a recorder has the channels of its cameras.
+            boolean applies = !heading.matches("channel|slice") || Tiff.isNamedLikeOne(video);
+            if (SETTINGS.containsKey(heading) && !cell.isEmpty() && applies) {
                 footage.put(
                         SETTINGS.get(heading),
                         heading.endsWith("frame") ? cell.replaceFirst("(f|[.,]0+)?$", "f") : cell);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Remembers in the store what was found out about files, by path, size, time of change and inode, so that an unchanged video
@@ -65,6 +66,18 @@ record ProbeCache(ArtifactStore store, Clock clock) {
             distinct.ifPresent(found -> store.link(key(DISTINCT, state), found));
             StoredJson.keep(store, state.key, probed);
         }
+    }
+
+    /** The SHA-256 of a file, which is computed unless it is remembered. */
+    String digest(FileSystem.Entry file, Supplier<String> compute) {
+        State state = state(List.of(file), Optional.empty());
+        return StoredJson.find(store, key("digest", state), String.class).orElseGet(() -> {
+            String digest = compute.get();
+            if (state.settled) {
+                StoredJson.keep(store, key("digest", state), digest);
+            }
+            return digest;
+        });
     }
 
     private static String key(String part, State state) {

@@ -134,6 +134,10 @@ public final class VideoProber {
             cache.remember(state, found.probed(), found.index(), found.view());
             return found.probed().info(source, found.index(), found.view());
         };
+        StackProbe stack = new StackProbe(storage, entry, cache, progress);
+        if (stack.applies()) {
+            return finish.apply(stack.probe(source.settings(), /* decodes= */ true));
+        }
         Function<FileProbe.Effort, Result> read = effort -> entry.folder()
                 ? new FolderProbe(storage, effort == FileProbe.Effort.DECODE, whole).probe(files, progress)
                 : new FileProbe(storage, entry, selection, progress).probe(effort);
@@ -163,6 +167,7 @@ public final class VideoProber {
     public Length length(VideoSource source) {
         FileSystem.Entry entry = entry(source);
         Selection selection = new Selection(source, store);
+        StackProbe stack = new StackProbe(storage, entry, cache, frames -> {});
         VideoIndex index = entry.folder()
                 ? new VideoIndex.Folder(
                         frames(source, entry.location()).stream()
@@ -170,11 +175,20 @@ public final class VideoProber {
                                         new VideoIndex.Frame(frame.location().name(), ""))
                                 .toList(),
                         null)
-                : new FileProbe(storage, entry, selection, frames -> {})
-                        .probe(FileProbe.Effort.COUNT)
+                : (stack.applies()
+                                ? stack.probe(source.settings(), /* decodes= */ false)
+                                : new FileProbe(storage, entry, selection, frames -> {}).probe(FileProbe.Effort.COUNT))
                         .index();
         LabelledFrames labelled = selection.frames(index.frames(), index.seconds());
         return new Length(labelled, Selection.rate(labelled, index.seconds()));
+    }
+
+    /** A video that was labelled under a digest. Of a stack, that tells the channel and the slice, so that outputs and datasets need not. */
+    public VideoSource asLabelled(VideoSource source, String digest) {
+        StackProbe stack = new StackProbe(storage, entry(source), cache, frames -> {});
+        return stack.applies()
+                ? source.with(stack.giving(digest, source.settings())).asStack()
+                : source;
     }
 
     private FileSystem.Entry entry(VideoSource source) {

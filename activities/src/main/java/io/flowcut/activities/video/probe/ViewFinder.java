@@ -94,8 +94,8 @@ final class ViewFinder {
                 found.idle(),
                 whole.hdr().map(ToneMap::name).orElse(Footage.SDR),
                 toneMapped,
-                0,
-                0);
+                whole.index() instanceof VideoIndex.Stack stack ? stack.interval() : 0,
+                whole.index() instanceof VideoIndex.Stack stack ? stack.pixelSize() : 0);
         boolean plain = layout.hasAllPixels()
                 && layout.labelled().equals(LabelledFrames.all(video.frames()))
                 && found.distinct() == places.length

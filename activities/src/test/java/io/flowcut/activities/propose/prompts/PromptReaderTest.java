@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.S3Server;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -234,6 +237,48 @@ class PromptReaderTest {
                 job.file("davis/Annotations/480p/gate/00000.png", ""), PalettePng.encode(new LabelMap(80, 60, labels)));
 
         assertThat(objects("davis")).containsExactly("0: 7 null 1,1 1x1 MASK");
+    }
+
+    private static VideoSource source(String id, String path) {
+        return new VideoSource(id, TestData.golden("tiff/" + path).toUri().toString(), Optional.empty());
+    }
+
+    @Test
+    void theCellTrackingChallengeGivesIdentitiesAndParentsInTraAndNeitherInSeg() {
+        String truth = TestData.golden("tiff/cells/01_GT").toString();
+        VideoSource cells = job.read(truth + "/TRA", "auto", "", List.of(), source("01", "cells/01"), job.video("gate"))
+                .get(0);
+        assertThat(objects(cells)).hasSize(8).contains("1: 7 null 8,8 4x4 MASK", "2: 300 null 8,2 4x4 MASK");
+        try (VideoPrompts prompts = job.open(cells)) {
+            assertThat(Stream.of(7, 300, 301).map(prompts::parent)).containsExactly(0, 7, 7);
+        }
+        assertThat(cells.prompts().orElseThrow().parents()).isTrue();
+
+        assertThat(objects(job.read(truth + "/SEG", "", 0, List.of(), source("stack", "plain.tif"))))
+                .containsExactlyInAnyOrder("2: 0 null 8,2 4x4 MASK", "2: 0 null 8,14 4x4 MASK");
+        assertThatThrownBy(() -> job.read(truth, "", 0, List.of(), source("01", "cells/01")))
+                .hasMessageContaining("name only one of them");
+    }
+
+    @Test
+    void aStackOfLabelsFindsItsVideoByNameAndMayHaveNoIdentities() {
+        String labels = TestData.golden("tiff/plain_labels.tif").toString();
+        VideoSource stack = source("plain", "plain.tif");
+        assertThat(objects(job.read(labels, "auto", "", List.of(), job.video("gate"), stack)
+                        .get(1)))
+                .hasSize(8)
+                .contains("4: 301 null 8,14 4x4 MASK");
+        assertThat(objects(job.read(labels, "no-identities", 0, List.of(), stack)))
+                .hasSize(8)
+                .allMatch(object -> object.contains(": 0 null"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stilld.png, 300", "stilld_cp_masks.png, 0"})
+    void aPngOfSixteenBitsHasIdentitiesUnlessCellposeWroteIt(String name, int id) throws IOException {
+        Files.write(job.file("deep/" + name, ""), PalettePng.encode(LabelMap.deep(80, 60, i -> i == 81 ? 300 : 0)));
+
+        assertThat(objects("deep")).containsExactly("3: " + id + " null 1,1 1x1 MASK");
     }
 
     @Test
