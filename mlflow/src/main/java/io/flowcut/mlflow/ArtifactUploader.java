@@ -17,19 +17,4 @@ public interface ArtifactUploader {
      * @throws TrackingException when it cannot be written
      */
     void upload(String uri, Path file);
-
-    /** Writes nothing: artifacts must lie behind the server. */
-    static ArtifactUploader none() {
-        return new ArtifactUploader() {
-            @Override
-            public boolean accepts(String uri) {
-                return false;
-            }
-
-            @Override
-            public void upload(String uri, Path file) {
-                throw new TrackingException(uri + ": nothing here writes artifacts there");
-            }
-        };
-    }
 }

@@ -36,19 +36,13 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
 /** Who is trusted, and who the client is, by the variables of MLflow's clients. */
-final class Certificates {
+record Certificates(Map<String, String> environment) {
     private static final String SERVER = "MLFLOW_TRACKING_SERVER_CERT_PATH";
     private static final String CLIENT = "MLFLOW_TRACKING_CLIENT_CERT_PATH";
     private static final String INSECURE = "MLFLOW_TRACKING_INSECURE_TLS";
 
     private static final AlgorithmIdentifier RSA =
             new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE);
-
-    private final Map<String, String> environment;
-
-    Certificates(Map<String, String> environment) {
-        this.environment = environment;
-    }
 
     /**
      * Returns whether anything differs from Java's defaults.
@@ -105,18 +99,16 @@ final class Certificates {
 
     /** @param file holds the only certificates that are trusted; empty: those that Java trusts */
     private static X509TrustManager trust(String file) throws IOException, GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(file.isEmpty() ? null : store(file));
-        return (X509TrustManager) factory.getTrustManagers()[0];
-    }
-
-    private static KeyStore store(String file) throws IOException, GeneralSecurityException {
-        KeyStore store = emptyStore();
-        List<Certificate> certificates = certificates(file);
-        for (int i = 0; i < certificates.size(); i++) {
-            store.setCertificateEntry(Integer.toString(i), certificates.get(i));
+        KeyStore trusted = null;
+        if (!file.isEmpty()) {
+            trusted = emptyStore();
+            for (Certificate certificate : certificates(file)) {
+                trusted.setCertificateEntry(Integer.toString(trusted.size()), certificate);
+            }
         }
-        return store;
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(trusted);
+        return (X509TrustManager) factory.getTrustManagers()[0];
     }
 
     private static KeyManager[] keys(String file) throws IOException, GeneralSecurityException {

@@ -1,8 +1,6 @@
 package io.flowcut.mlflow;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
@@ -106,13 +104,12 @@ final class MlflowServer implements AutoCloseable {
      * @param parent id of the run that it is nested in
      */
     void describe(Run run, RunStarted started, Optional<String> parent) {
-        List<Param> params = new TreeMap<>(started.params())
-                .entrySet().stream()
-                        .map(one -> Param.newBuilder()
-                                .setKey(key(one.getKey()))
-                                .setValue(cut(one.getValue(), PARAM_VALUE_LENGTH))
-                                .build())
-                        .toList();
+        List<Param> params = new ArrayList<>();
+        new TreeMap<>(started.params())
+                .forEach((key, value) -> params.add(Param.newBuilder()
+                        .setKey(key(key))
+                        .setValue(cut(value, PARAM_VALUE_LENGTH))
+                        .build()));
         inBatches(params, PARAMS_PER_BATCH, batch -> client.logBatch(run.id(), List.of(), batch, List.of()));
         setTags(run.id(), started.tags());
         parent.ifPresent(id -> setTags(run.id(), Map.of("mlflow.parentRunId", id)));
@@ -153,10 +150,8 @@ final class MlflowServer implements AutoCloseable {
 
     /** Why the artifacts of an experiment's runs cannot be written, with the remedy; the experiment is made if need be. */
     Optional<String> artifactTrouble(String experiment) {
-        String root = experiment(experiment)
-                .orElseGet(() -> createExperiment(experiment))
-                .path("artifact_location")
-                .asText();
+        JsonNode found = experiment(experiment).orElseGet(() -> createExperiment(experiment));
+        String root = found.path("artifact_location").asText();
         return root.isEmpty() || root.startsWith(ArtifactProxy.SCHEME) || uploader.accepts(root)
                 ? Optional.empty()
                 : Optional.of(unwritable(root));
@@ -212,15 +207,16 @@ final class MlflowServer implements AutoCloseable {
     }
 
     void setTags(String run, Map<String, String> tags) {
-        List<RunTag> all = new TreeMap<>(tags)
-                .entrySet().stream()
-                        .map(one -> tag(one.getKey(), one.getValue()))
-                        .toList();
+        List<RunTag> all = new ArrayList<>();
+        new TreeMap<>(tags).forEach((key, value) -> all.add(tag(key, value)));
         inBatches(all, TAGS_PER_BATCH, batch -> client.logBatch(run, List.of(), List.of(), batch));
     }
 
     private static RunTag tag(String key, String value) {
-        return RunTag.newBuilder().setKey(key(key)).setValue(tagValue(value)).build();
+        return RunTag.newBuilder()
+                .setKey(key(key))
+                .setValue(cut(value, TAG_VALUE_LENGTH))
+                .build();
     }
 
     /**
@@ -306,32 +302,21 @@ final class MlflowServer implements AutoCloseable {
 
     /** Records a dataset among the inputs of a run; recording the same one twice leaves one. */
     void logDataset(String run, TrackingEvent.DatasetLogged dataset) {
-        ObjectNode described = json();
-        described.put("name", key(dataset.name()));
         String digest = dataset.digest();
-        described.put("digest", digest.substring(0, Math.min(digest.length(), DATASET_DIGEST_LENGTH)));
-        described.put("source_type", dataset.source().startsWith("s3:") ? "s3" : "local");
-        described.put("source", json().put("uri", dataset.source()).toString());
-        described.put("schema", "{\"mlflow_colspec\": " + dataset.columns() + "}");
-        described.put("profile", dataset.profile());
-        ObjectNode request = json().put("run_id", run);
-        ObjectNode input = request.putArray("datasets").addObject();
-        input.putArray("tags").addObject().put("key", "mlflow.data.context").put("value", dataset.context());
-        input.set("dataset", described);
-        client.post("runs/log-inputs", request);
+        Map<String, String> described = Map.of(
+                "name", key(dataset.name()),
+                "digest", digest.substring(0, Math.min(digest.length(), DATASET_DIGEST_LENGTH)),
+                "source_type", dataset.source().startsWith("s3:") ? "s3" : "local",
+                "source", ServerConnection.json(Map.of("uri", dataset.source())),
+                "schema", "{\"mlflow_colspec\": " + dataset.columns() + "}",
+                "profile", dataset.profile());
+        Map<String, ?> input =
+                Map.of("dataset", described, "tags", tagList(Map.of("mlflow.data.context", dataset.context())));
+        client.post("runs/log-inputs", Map.of("run_id", run, "datasets", List.of(input)));
     }
 
-    /**
-     * Registers a version of a model, once for each run, and makes it the champion where it is the better one.
-     *
-     * @return what was left out, and what to use instead
-     */
-    Optional<String> registerModel(Run run, TrackingEvent.ModelRegistered model) {
-        return new ModelRegistry(client).register(run.id(), run.artifacts() + "/" + model.artifactPath(), model);
-    }
-
-    ModelVersion findModel(String uri) {
-        return new ModelRegistry(client).find(uri);
+    ModelRegistry registry() {
+        return new ModelRegistry(client);
     }
 
     /** Downloads the files of a version that lie behind the server. */
@@ -366,7 +351,7 @@ final class MlflowServer implements AutoCloseable {
     /** Says that a run goes on, where the server has it as ended. */
     void reopenRun(Run run) {
         if (run.status() != RunStatus.RUNNING) {
-            client.post("runs/update", json().put("run_id", run.id()).put("status", RunStatus.RUNNING.name()));
+            client.post("runs/update", Map.of("run_id", run.id(), "status", RunStatus.RUNNING.name()));
         }
     }
 
@@ -374,17 +359,16 @@ final class MlflowServer implements AutoCloseable {
         client.setTerminated(run, RunStatus.valueOf(status.name()), endMillis);
     }
 
-    private static ObjectNode json() {
-        return JsonNodeFactory.instance.objectNode();
-    }
-
     /** A key of letters, digits, underscore, dash, dot, space and slash, at most 250 characters. */
     static String key(String key) {
         return cut(key.replaceAll("[^A-Za-z0-9_\\-. /]", "_"), KEY_LENGTH);
     }
 
-    static String tagValue(String value) {
-        return cut(value, TAG_VALUE_LENGTH);
+    /** Tags as JSON, for the calls that the client has no method for. */
+    static List<Map<String, String>> tagList(Map<String, String> tags) {
+        return tags.entrySet().stream()
+                .map(tag -> Map.of("key", key(tag.getKey()), "value", cut(tag.getValue(), TAG_VALUE_LENGTH)))
+                .toList();
     }
 
     private static String cut(String text, int length) {

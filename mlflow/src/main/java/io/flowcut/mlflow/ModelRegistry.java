@@ -1,10 +1,8 @@
 package io.flowcut.mlflow;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.mlflow.TrackingEvent.LinkedRun;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -91,19 +89,17 @@ record ModelRegistry(RoutedClient client) {
     }
 
     /**
-     * Makes a version, or finds the one that was made of this run before.
+     * Makes a version, once for each run, and makes it the champion where it is the better one.
      *
-     * @param source URI of the model's artifacts
      * @return what was left out, and what to use instead
      */
-    Optional<String> register(String run, String source, TrackingEvent.ModelRegistered model) {
+    Optional<String> register(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
         ensureModel(model.name());
-        String version = versionOf(run, model.name()).orElseGet(() -> createVersion(run, source, model));
+        String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model));
         try {
             if (champion(model.name()).map(present -> beats(model, present)).orElse(true)) {
-                ObjectNode request = JsonNodeFactory.instance.objectNode();
-                request.put("name", model.name()).put("alias", CHAMPION).put("version", version);
-                client.post("registered-models/alias", request);
+                client.post(
+                        "registered-models/alias", Map.of("name", model.name(), "alias", CHAMPION, "version", version));
             }
             return Optional.empty();
         } catch (RefusedException e) {
@@ -117,9 +113,8 @@ record ModelRegistry(RoutedClient client) {
 
     private void ensureModel(String name) {
         try {
-            ObjectNode request = JsonNodeFactory.instance.objectNode().put("name", name);
-            request.put("description", "Video instance segmentation models, trained by FlowCut");
-            client.post("registered-models/create", request);
+            String description = "Video instance segmentation models, trained by FlowCut";
+            client.post("registered-models/create", Map.of("name", name, "description", description));
         } catch (RefusedException e) {
             if (!e.code().equals("RESOURCE_ALREADY_EXISTS")) {
                 throw e;
@@ -134,24 +129,20 @@ record ModelRegistry(RoutedClient client) {
                 .findFirst();
     }
 
-    private String createVersion(String run, String source, TrackingEvent.ModelRegistered model) {
-        ObjectNode request = JsonNodeFactory.instance.objectNode();
-        request.put("name", model.name());
-        request.put("source", source);
-        request.put("run_id", run);
-        request.put("description", model.description());
-        ArrayNode tags = request.putArray("tags");
-        model.tags().forEach((key, value) -> add(tags, key, value));
-        add(tags, FIGURE_TAG, model.figure());
-        add(tags, JUDGED_ON_TAG, model.judgedOn());
-        model.value().ifPresent(value -> add(tags, VALUE_TAG, Double.toString(value)));
+    private String createVersion(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
+        Map<String, String> tags = new HashMap<>(model.tags());
+        tags.put(FIGURE_TAG, model.figure());
+        tags.put(JUDGED_ON_TAG, model.judgedOn());
+        model.value().ifPresent(value -> tags.put(VALUE_TAG, Double.toString(value)));
+        Map<String, ?> request = Map.of(
+                "name", model.name(),
+                "source", run.artifacts() + "/" + model.artifactPath(),
+                "run_id", run.id(),
+                "description", model.description(),
+                "tags", MlflowServer.tagList(tags));
         return client.post("model-versions/create", request)
                 .at("/model_version/version")
                 .asText();
-    }
-
-    private static void add(ArrayNode tags, String key, String value) {
-        tags.addObject().put("key", MlflowServer.key(key)).put("value", MlflowServer.tagValue(value));
     }
 
     /** Tags of the version that has the alias. */

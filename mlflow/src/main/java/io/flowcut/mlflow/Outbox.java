@@ -126,37 +126,28 @@ public final class Outbox {
     private List<Entry> entries(String runKey, long from) {
         Path file = file(runKey, EVENTS);
         List<Entry> entries = new ArrayList<>();
-        byte[] bytes;
         try {
-            bytes = Files.readAllBytes(file);
-        } catch (IOException e) {
-            throw new TrackingException(file + ": cannot read the tracking outbox: " + e.getMessage(), e);
-        }
-        int start = (int) from;
-        for (int i = start; i < bytes.length; i++) {
-            if (bytes[i] == '\n') {
-                entries.add(new Entry(parse(file, new String(bytes, start, i - start, StandardCharsets.UTF_8)), i + 1));
-                start = i + 1;
+            byte[] bytes = Files.readAllBytes(file);
+            int start = (int) from;
+            for (int i = start; i < bytes.length; i++) {
+                if (bytes[i] == '\n') {
+                    String line = new String(bytes, start, i - start, StandardCharsets.UTF_8);
+                    entries.add(new Entry(json.readValue(line, TrackingEvent.class), i + 1));
+                    start = i + 1;
+                }
             }
-        }
-        return entries;
-    }
-
-    private TrackingEvent parse(Path file, String line) {
-        try {
-            return json.readValue(line, TrackingEvent.class);
+            return entries;
         } catch (JsonProcessingException e) {
             throw new TrackingException(file + ": not a tracking event: " + e.getOriginalMessage(), e);
+        } catch (IOException e) {
+            throw new TrackingException(file + ": cannot read the tracking outbox: " + e.getMessage(), e);
         }
     }
 
     private long sent(String runKey) {
         Path file = file(runKey, SENT);
-        if (!Files.exists(file)) {
-            return 0;
-        }
         try {
-            return Long.parseLong(Files.readString(file).trim());
+            return Files.exists(file) ? Long.parseLong(Files.readString(file).trim()) : 0;
         } catch (IOException | NumberFormatException e) {
             throw new TrackingException(file + ": cannot read how much was sent: " + e.getMessage(), e);
         }

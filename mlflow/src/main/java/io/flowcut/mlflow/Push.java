@@ -129,12 +129,10 @@ final class Push {
         } catch (ServerAwayException e) {
             throw e;
         } catch (TrackingException e) {
-            if (e instanceof RefusedException refusal && refusal.isUnsupported()) {
-                Optional<String> instead = instead(run, event);
-                if (instead.isPresent()) {
-                    leftOut.add(instead.get() + " (" + e.getMessage() + ")");
-                    return true;
-                }
+            Optional<String> instead = instead(run, event);
+            if (e instanceof RefusedException refusal && refusal.isUnsupported() && instead.isPresent()) {
+                leftOut.add(instead.get() + " (" + e.getMessage() + ")");
+                return true;
             }
             note(e.getMessage());
             return false;
@@ -166,14 +164,11 @@ final class Push {
             server.logArtifact(run, file, artifact.artifactPath(), alive);
             unanswered = 0;
             return true;
-        } catch (RefusedException e) {
-            unanswered = 0;
-            note(e.getMessage());
         } catch (TrackingException e) {
-            unanswered++;
+            unanswered = e instanceof RefusedException ? 0 : unanswered + 1;
             note(e.getMessage());
+            return false;
         }
-        return false;
     }
 
     private void send(MlflowServer.Run run, RunStarted started, TrackingEvent event) {
@@ -184,7 +179,7 @@ final class Push {
         } else if (event instanceof DatasetLogged dataset) {
             server.logDataset(run.id(), dataset);
         } else if (event instanceof ModelRegistered model) {
-            server.registerModel(run, model).ifPresent(leftOut::add);
+            server.registry().register(run, model).ifPresent(leftOut::add);
         } else if (event instanceof RunsLinked linked) {
             server.link(run, started, linked);
         } else if (event instanceof RunEnded ended) {

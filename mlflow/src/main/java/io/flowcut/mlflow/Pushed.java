@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  * @param leftOut what the server does not offer and what to use instead, a line each; no later push tries it again
  */
 public record Pushed(Map<String, String> pages, int events, List<String> troubles, List<String> leftOut) {
+    public static final Pushed NOTHING = new Pushed(Map.of(), 0, List.of(), List.of());
+
     /** So many of them are told; the log has all. */
     private static final int TOLD = 3;
 

@@ -1,7 +1,6 @@
 package io.flowcut.mlflow;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -40,7 +39,7 @@ final class RoutedClient extends MlflowClient {
         return ServerConnection.parse(sendGet(path + "?" + query));
     }
 
-    JsonNode post(String path, ObjectNode content) {
-        return ServerConnection.parse(sendPost(path, content.toString()));
+    JsonNode post(String path, Map<String, ?> content) {
+        return ServerConnection.parse(sendPost(path, ServerConnection.json(content)));
     }
 }

@@ -1,12 +1,10 @@
 package io.flowcut.mlflow;
 
+import org.jspecify.annotations.Nullable;
+
 /** The tracking server does not answer, so that there is no use in sending it more. */
 final class ServerAwayException extends TrackingException {
-    ServerAwayException(String message) {
-        super(message);
-    }
-
-    ServerAwayException(String message, Throwable cause) {
+    ServerAwayException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 

@@ -67,7 +67,12 @@ final class ServerConnection implements Transport, AutoCloseable {
         credentials = HostCredentials.of(uri, environment);
         url = HttpUrl.get(credentials.getHost());
         workspace = environment.getOrDefault("MLFLOW_WORKSPACE", "").strip();
-        silence = silence(environment.getOrDefault(TIMEOUT_VARIABLE, SILENCE));
+        String seconds = environment.getOrDefault(TIMEOUT_VARIABLE, SILENCE);
+        if (!seconds.matches("[1-9][0-9]{0,5}")) {
+            throw new TrackingException(
+                    TIMEOUT_VARIABLE + ": " + seconds + " is not allowed; allowed: whole seconds from 1");
+        }
+        silence = Duration.ofSeconds(Long.parseLong(seconds));
         OkHttpClient.Builder builder = new OkHttpClient.Builder()
                 // Some servers drop the body of a request that offers to go on in HTTP/2.
                 .protocols(List.of(Protocol.HTTP_1_1))
@@ -80,14 +85,6 @@ final class ServerConnection implements Transport, AutoCloseable {
         boolean certificates = new Certificates(environment).apply(known, credentials.shouldIgnoreTlsVerification());
         http = known.build();
         plain = proxies.isDirect(url) && !certificates && workspace.isEmpty();
-    }
-
-    private static Duration silence(String seconds) {
-        if (!seconds.matches("[1-9][0-9]{0,5}")) {
-            throw new TrackingException(
-                    TIMEOUT_VARIABLE + ": " + seconds + " is not allowed; allowed: whole seconds from 1");
-        }
-        return Duration.ofSeconds(Long.parseLong(seconds));
     }
 
     /** The server's address for people: without credentials, and without a slash at its end. */
@@ -148,6 +145,10 @@ final class ServerConnection implements Transport, AutoCloseable {
 
     JsonNode post(String what, HttpUrl target, ObjectNode content) {
         return parse(call(what, target, content.toString()));
+    }
+
+    static String json(Map<String, ?> content) {
+        return MAPPER.valueToTree(content).toString();
     }
 
     private Request.Builder request(HttpUrl target) {
@@ -268,22 +269,16 @@ final class ServerConnection implements Transport, AutoCloseable {
     /** What an error status in answer to a call means. */
     TrackingException failure(String what, int status, String answer) {
         return GATEWAY_ERRORS.contains(status)
-                ? new ServerAwayException(name() + ": status " + status)
+                ? new ServerAwayException(name() + ": status " + status, null)
                 : refused(what, status, answer);
     }
 
     private RefusedException refused(String what, int status, String answer) {
         JsonNode error = parse(answer);
-        String message = error.path("message")
-                .asText()
-                .lines()
-                .findFirst()
-                .map(line -> ": " + line)
-                .orElse("");
+        String message = error.path("message").asText().lines().findFirst().orElse("");
+        String refusal = name() + ": refused " + what + " with status " + status + (message.isEmpty() ? "" : ": ");
         return new RefusedException(
-                name() + ": refused " + what + " with status " + status + message,
-                status,
-                error.path("error_code").asText());
+                refusal + message, status, error.path("error_code").asText());
     }
 
     String silent() {

@@ -68,7 +68,7 @@ public final class Tracking {
      * @throws TrackingException when there is none, or the server does not answer
      */
     public ModelVersion findModel(String uri) {
-        return ask(environment, server -> server.findModel(uri));
+        return ask(environment, server -> server.registry().find(uri));
     }
 
     /**

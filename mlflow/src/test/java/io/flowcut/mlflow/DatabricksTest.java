@@ -46,7 +46,7 @@ class DatabricksTest {
     private Pushed push(Map<String, String> environment) throws Exception {
         Outbox outbox = new Outbox(Files.createTempDirectory(folder, "outbox"));
         outbox.append("run-1", new RunStarted("/Shared/flowcut", "r", 1, Map.of(), Map.of()));
-        return new Tracking(environment, ArtifactUploader.none()).push(outbox, () -> {});
+        return new Tracking(environment, new NoUploader()).push(outbox, () -> {});
     }
 
     private void assertToken(String token) {
@@ -108,7 +108,7 @@ class DatabricksTest {
                         workspace.uri(),
                         "DATABRICKS_TOKEN",
                         "t"),
-                ArtifactUploader.none());
+                new NoUploader());
     }
 
     private void refuse(String call, int status, String code, String message) {

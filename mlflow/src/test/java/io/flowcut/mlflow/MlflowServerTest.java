@@ -57,7 +57,7 @@ class MlflowServerTest {
     }
 
     private static Pushed push(Outbox outbox) {
-        return push(outbox, ArtifactUploader.none());
+        return push(outbox, new NoUploader());
     }
 
     private static Pushed push(Outbox outbox, ArtifactUploader uploader) {
@@ -154,7 +154,7 @@ class MlflowServerTest {
     @Test
     void aRunBecomesOneVersionAndTheBestOneIsTheChampion() throws Exception {
         Path file = Files.writeString(folder.resolve("MLmodel"), "flavors: {}\n");
-        try (MlflowServer server = new MlflowServer(mlflow.uri(), Map.of(), ArtifactUploader.none())) {
+        try (MlflowServer server = new MlflowServer(mlflow.uri(), Map.of(), new NoUploader())) {
             List<Optional<Double>> figures =
                     List.of(Optional.of(0.5), Optional.of(0.4), Optional.empty(), Optional.of(0.6), Optional.of(0.9));
             // The last one was judged on other data: its figure says nothing.
@@ -165,8 +165,8 @@ class MlflowServerTest {
                         server.ensureRun("model-" + i, new RunStarted("models", "r" + i, 1, Map.of(), Map.of()));
                 server.logArtifact(run, file, "model/MLmodel", () -> {});
                 // Twice, as after a kill.
-                server.registerModel(run, model(figures.get(i), judgedOn.get(i)));
-                server.registerModel(run, model(figures.get(i), judgedOn.get(i)));
+                server.registry().register(run, model(figures.get(i), judgedOn.get(i)));
+                server.registry().register(run, model(figures.get(i), judgedOn.get(i)));
                 assertThat(champion()).isEqualTo(champions.get(i));
             }
         }
@@ -219,8 +219,7 @@ class MlflowServerTest {
 
     private static Tracking tracking(String experiment) {
         return new Tracking(
-                Map.of(Tracking.URI_VARIABLE, mlflow.uri(), "MLFLOW_EXPERIMENT_NAME", experiment),
-                ArtifactUploader.none());
+                Map.of(Tracking.URI_VARIABLE, mlflow.uri(), "MLFLOW_EXPERIMENT_NAME", experiment), new NoUploader());
     }
 
     @Test

@@ -29,7 +29,7 @@ class ProxiesTest {
                 "run-1",
                 new ArtifactLogged(
                         Files.writeString(folder.resolve("a.txt"), "a").toString(), "a.txt"));
-        return new Tracking(environment, ArtifactUploader.none()).push(outbox, () -> {});
+        return new Tracking(environment, new NoUploader()).push(outbox, () -> {});
     }
 
     @Test

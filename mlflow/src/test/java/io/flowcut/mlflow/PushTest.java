@@ -63,7 +63,7 @@ class PushTest {
     }
 
     private Pushed push() {
-        return new Tracking(environment, ArtifactUploader.none()).push(outbox, () -> {});
+        return new Tracking(environment, new NoUploader()).push(outbox, () -> {});
     }
 
     private void append(String... artifacts) throws IOException {
@@ -297,7 +297,7 @@ class PushTest {
     @Test
     void whatEndsThePushEndsAnUploadToo() throws Exception {
         append("a.txt");
-        Tracking tracking = new Tracking(environment, ArtifactUploader.none());
+        Tracking tracking = new Tracking(environment, new NoUploader());
         int[] calls = {0};
         assertThatThrownBy(() -> tracking.push(outbox, () -> {
                     if (++calls[0] == 3) {

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -146,7 +147,7 @@ class ChartTest {
         definitions().at("/pool/properties/queues/items/enum").forEach(queue -> allowed.add(queue.asText()));
         assertThat(allowed)
                 .isEqualTo(Arrays.stream(WorkerQueue.values())
-                        .map(WorkerQueue::label)
+                        .map(queue -> queue.name().toLowerCase(Locale.ROOT))
                         .toList());
     }
 }

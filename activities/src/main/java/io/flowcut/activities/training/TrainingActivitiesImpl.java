@@ -71,7 +71,7 @@ public final class TrainingActivitiesImpl implements TrainingActivities {
 
     @Override
     public LegResult trainLeg(LegRequest request) {
-        return ActivityBoundary.callReporting(reporter -> trainer.run(request, reporter::report));
+        return ActivityBoundary.call(reporter -> trainer.run(request, reporter::report));
     }
 
     @Override

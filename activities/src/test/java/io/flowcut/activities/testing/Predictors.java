@@ -15,7 +15,7 @@ import java.util.List;
 
 /** The inference of a trained model on the CPU, as a worker has it. */
 public final class Predictors {
-    private static final FrameWorkers WORKERS = FrameWorkers.of(2, 1 << 28);
+    private static final FrameWorkers WORKERS = new FrameWorkers(2, 1 << 28);
 
     private Predictors() {}
 

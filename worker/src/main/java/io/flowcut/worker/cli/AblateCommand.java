@@ -197,16 +197,15 @@ final class AblateCommand extends BaseCommand {
             terminal().out().println("setting          mean J  best track  all tracks  tracks  seconds");
         }
         Row row = rows.get(rows.size() - 1);
-        terminal()
-                .printf(
-                        "%-15s %7.3f %11.3f %11.3f %7d %8.1f  %s%n",
-                        row.name(),
-                        row.meanJ(),
-                        row.bestTrackIou(),
-                        row.allTracksIou(),
-                        row.tracks(),
-                        row.seconds(),
-                        row.setting());
+        printf(
+                "%-15s %7.3f %11.3f %11.3f %7d %8.1f  %s%n",
+                row.name(),
+                row.meanJ(),
+                row.bestTrackIou(),
+                row.allTracksIou(),
+                row.tracks(),
+                row.seconds(),
+                row.setting());
     }
 
     private SortedMap<String, Path> masks() {

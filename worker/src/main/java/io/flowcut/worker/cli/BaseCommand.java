@@ -106,6 +106,11 @@ abstract class BaseCommand implements Callable<Integer> {
         return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
+    /** Prints a result. */
+    final void printf(String format, Object... values) {
+        terminal().printf(format, values);
+    }
+
     /** Says a line on standard error. */
     final void note(String line) {
         terminal().note(line);

@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.PendingCorrections;
@@ -13,7 +14,6 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -88,58 +88,45 @@ final class DatasetCommand extends BaseCommand {
             String dataset = name == null ? new JobOutput(folder).name() : name;
             Job.Kind<AssemblyResult> job = Submissions.assembly(labels, dataset);
             return run(job, settings, folder.toString(), temporal.services(environment()), output, result -> {
-                print(folder, result);
-                program()
-                        .tracking()
-                        .record(folder, dataset, result, settings, started)
-                        .ifPresent(this::note);
+                output.report(terminal(), () -> print(folder, result), json(result));
+                RunTracking tracking = program().tracking();
+                tracking.record(folder, dataset, result, settings, started).ifPresent(this::note);
                 return ExitCode.DONE;
             });
         }
 
         private void print(Location folder, AssemblyResult result) {
             PrintWriter text = terminal().out();
-            if (!output.quiet) {
-                result.read().forEach(text::println);
-                line(text, "train", result.train());
-                line(text, "val", result.val());
-                Dropped dropped = result.dropped();
-                text.println("left out: " + dropped.objects().text());
-                text.printf(
-                        Locale.ROOT,
-                        "unused segments: %d too far apart, %d without objects, %d that would lack an object,"
-                                + " %d duplicates, %d surplus%n",
-                        dropped.gap(),
-                        dropped.empty(),
-                        dropped.partial(),
-                        dropped.duplicates(),
-                        dropped.surplus());
-                result.warnings().forEach(warning -> text.println("warning: " + warning));
-                text.println("digest: " + result.digest());
-                text.println("card: " + folder.resolve("README.md"));
-            }
-            if (output.json) {
-                Map<String, Object> json = new LinkedHashMap<>();
-                json.put("state", "done");
-                json.put("digest", result.digest());
-                json.put("train", result.train());
-                json.put("val", result.val());
-                json.put("dropped", result.dropped());
-                json.put("read", result.read());
-                json.put("warnings", result.warnings());
-                terminal().json(json);
-            }
+            result.read().forEach(text::println);
+            line("train", result.train());
+            line("val", result.val());
+            Dropped dropped = result.dropped();
+            text.println("left out: " + dropped.objects().text());
+            printf(
+                    "unused segments: %d too far apart, %d without objects, %d that would lack an object,"
+                            + " %d duplicates, %d surplus%n",
+                    dropped.gap(), dropped.empty(), dropped.partial(), dropped.duplicates(), dropped.surplus());
+            result.warnings().forEach(warning -> text.println("warning: " + warning));
+            text.println("digest: " + result.digest());
+            text.println("card: " + folder.resolve("README.md"));
         }
 
-        private static void line(PrintWriter text, String side, AssemblyResult.Split split) {
-            text.printf(
-                    Locale.ROOT,
+        private static Map<String, Object> json(AssemblyResult result) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("state", "done");
+            json.put("digest", result.digest());
+            json.put("train", result.train());
+            json.put("val", result.val());
+            json.put("dropped", result.dropped());
+            json.put("read", result.read());
+            json.put("warnings", result.warnings());
+            return json;
+        }
+
+        private void line(String side, AssemblyResult.Split split) {
+            printf(
                     "%s: %d videos, %d segments, %d instances, mean score %.3f%n",
-                    side,
-                    split.videos(),
-                    split.segments(),
-                    split.instances(),
-                    split.meanScore());
+                    side, split.videos(), split.segments(), split.instances(), split.meanScore());
         }
     }
 }

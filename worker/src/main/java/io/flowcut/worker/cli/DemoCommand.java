@@ -67,26 +67,18 @@ final class DemoCommand extends BaseCommand {
         FlowCutConfig loaded = config.load(environment());
         folder.write(clip);
         LabelJob job = new LabelJob(List.of(folder.frames().toString()), "demo-" + seed);
-        return run(
-                job,
-                loaded,
-                out.toString(),
-                EmbeddedService::new,
-                output,
-                labelled -> report(folder.masks(), labelled));
+        return run(job, loaded, out.toString(), EmbeddedService::new, output, done -> report(folder.masks(), done));
     }
 
     private int report(Path truth, LabelJob.Labelled finished) {
         String video = finished.summary().videos().iterator().next().videoId();
         TrackEvaluation.Result score =
                 TrackEvaluation.of(truth, out.resolve(OutputNames.MASKS).resolve(video));
-        if (!output.quiet) {
+        Runnable inWords = () -> {
             program().reporter().print(finished.summary(), finished.report());
             EvaluateCommand.printObjects(terminal(), score);
-        }
-        if (output.json) {
-            terminal().json(result(finished, score));
-        }
+        };
+        output.report(terminal(), inWords, result(finished, score));
         program().reporter().track(finished, StorageConfig.DEFAULT);
         return LabelReporter.exitCode(finished.summary());
     }

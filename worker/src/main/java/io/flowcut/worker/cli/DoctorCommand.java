@@ -3,12 +3,12 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Cuda;
 import io.flowcut.activities.models.runtime.Devices;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.TestKernel;
-import io.flowcut.mlflow.ArtifactUploader;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -78,9 +78,7 @@ final class DoctorCommand extends BaseCommand {
             networks.benchmarks().forEach(this::check);
         }
         boolean ok = checks.stream().allMatch(Check::ok);
-        if (json.wanted) {
-            terminal().json(Map.of("ok", ok, "checks", checks));
-        }
+        json.print(terminal(), Map.of("ok", ok, "checks", checks));
         return ok ? ExitCode.DONE : ExitCode.FAILED;
     }
 
@@ -96,7 +94,7 @@ final class DoctorCommand extends BaseCommand {
         }
         Check check = new Check(name, ok, Redaction.of(detail));
         checks.add(check);
-        terminal().printf("%-6s  %-14s  %s%n", ok ? "ok" : "FAILED", name, check.detail());
+        printf("%-6s  %-14s  %s%n", ok ? "ok" : "FAILED", name, check.detail());
     }
 
     private static String java(Versions versions) {
@@ -144,7 +142,7 @@ final class DoctorCommand extends BaseCommand {
     private String mlflow() {
         Map<String, String> variables = new HashMap<>(environment());
         variables.putIfAbsent("MLFLOW_HTTP_REQUEST_TIMEOUT", "10");
-        Tracking tracking = new Tracking(variables, ArtifactUploader.none());
+        Tracking tracking = new Tracking(variables, new TrackedFiles(variables));
         return tracking.hasServer()
                 ? tracking.probe() + " answers"
                 : "not configured; runs wait in the output folder for flowcut tracking push";

@@ -2,7 +2,6 @@ package io.flowcut.worker.cli;
 
 import ch.qos.logback.classic.Level;
 import io.flowcut.workflows.error.FlowCutException;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -36,18 +35,11 @@ record ErrorHandling(Terminal terminal) {
     /** A command line that cannot be understood. */
     public int misused(ParameterException exception, String[] arguments) {
         String name = exception.getCommandLine().getCommandSpec().qualifiedName();
-        StringBuilder message = new StringBuilder(FlowCutException.oneLine(exception.getMessage()));
         List<String> near =
                 exception instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
-        if (!near.isEmpty()) {
-            message.append("; did you mean ").append(near.get(0)).append('?');
-        }
-        message.append(" (").append(name).append(" --help)");
-        report(
-                message.toString(),
-                null,
-                ExitCode.USAGE,
-                Arrays.asList(arguments).contains("--json"));
+        String hint = near.isEmpty() ? "" : "; did you mean " + near.get(0) + "?";
+        String message = FlowCutException.oneLine(exception.getMessage()) + hint + " (" + name + " --help)";
+        report(message, null, ExitCode.USAGE, List.of(arguments).contains("--json"));
         return ExitCode.USAGE;
     }
 

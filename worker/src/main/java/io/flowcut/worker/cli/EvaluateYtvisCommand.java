@@ -57,10 +57,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
     }
 
     private void print(YtvisEvaluator.Result result, VisFile annotations) {
-        terminal()
-                .printf(
-                        "%d videos, %d true objects, %d results%n",
-                        result.videos(), result.annotations(), result.results());
+        printf("%d videos, %d true objects, %d results%n", result.videos(), result.annotations(), result.results());
         row("", result.classAware().summary().keySet());
         row("with categories", result.classAware().summary().values());
         row("without categories", result.classAgnostic().summary().values());

@@ -88,10 +88,10 @@ final class GcCommand extends BaseCommand {
             Optional<String> output =
                     RunManifest.read(entry.getKey(), entry.getValue()).map(RunManifest::output);
             boolean forget = output.isPresent() && unknown.removeIf(given -> isSame(given, output.get()));
-            if (forget && !dryRun) {
-                garbage.forget(entry.getKey());
-            } else if (!forget) {
+            if (!forget) {
                 kept.add(entry.getValue());
+            } else if (!dryRun) {
+                garbage.forget(entry.getKey());
             }
         }
         if (!unknown.isEmpty()) {
@@ -112,13 +112,12 @@ final class GcCommand extends BaseCommand {
             terminal().json(new Result(dryRun, runs, collected.keys(), collected.objects(), collected.bytes()));
             return;
         }
-        terminal()
-                .printf(
-                        "%s %d objects (%.1f MB) and %d keys; %d runs are kept%n",
-                        dryRun ? "would remove" : "removed",
-                        collected.objects(),
-                        collected.bytes() / 1e6,
-                        collected.keys(),
-                        runs);
+        printf(
+                "%s %d objects (%.1f MB) and %d keys; %d runs are kept%n",
+                dryRun ? "would remove" : "removed",
+                collected.objects(),
+                collected.bytes() / 1e6,
+                collected.keys(),
+                runs);
     }
 }

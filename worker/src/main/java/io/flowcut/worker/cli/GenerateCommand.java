@@ -5,11 +5,11 @@ import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.GenerateRun;
+import io.flowcut.workflows.api.LabelResult.Counts;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -73,31 +73,24 @@ final class GenerateCommand extends BaseCommand {
         Path folder = Path.of(out).toAbsolutePath().normalize();
         String folderName = Objects.toString(folder.getFileName(), "clips");
         String dataset = name == null ? folderName : name;
-        RunSummary summary = new GenerateRun(progress()).run(generated, folder, dataset, config.load(environment()));
-        if (!output.quiet) {
-            terminal()
-                    .printf(
-                            "generated %d clips: %d frames, %d tracks, %d segments in %.1f s%nframes: %s%n",
-                            summary.counts().videos(),
-                            summary.counts().frames(),
-                            summary.counts().tracks(),
-                            summary.counts().segments(),
-                            summary.seconds(),
-                            folder.resolve("frames"));
-        }
-        if (output.json) {
-            terminal().json(result(summary, folder));
-        }
+        RunSummary summary =
+                new GenerateRun(this::progress).run(generated, folder, dataset, config.load(environment()));
+        output.report(terminal(), () -> print(summary, folder), result(summary, folder));
         return ExitCode.DONE;
     }
 
-    private IntConsumer progress() {
-        int step = Math.max(1, clips / 10);
-        return done -> {
-            if (!output.quiet && done % step == 0) {
-                terminal().err().println(done + " of " + clips + " clips");
-            }
-        };
+    private void progress(int done) {
+        if (!output.quiet && done % Math.max(1, clips / 10) == 0) {
+            terminal().err().println(done + " of " + clips + " clips");
+        }
+    }
+
+    private void print(RunSummary summary, Path folder) {
+        Counts counts = summary.counts();
+        printf(
+                "generated %d clips: %d frames, %d tracks, %d segments in %.1f s%n",
+                counts.videos(), counts.frames(), counts.tracks(), counts.segments(), summary.seconds());
+        printf("frames: %s%n", folder.resolve("frames"));
     }
 
     private GeneratedVideos.Clips clips() {

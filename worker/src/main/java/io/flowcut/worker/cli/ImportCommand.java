@@ -66,10 +66,7 @@ final class ImportCommand extends BaseCommand {
             CvatImport.Result changes = imported.changes();
             String counts = changes.corrected() + " tracks corrected, " + changes.added() + " added, "
                     + changes.deleted() + " deleted";
-            terminal()
-                    .printf(
-                            "%s: %s%n",
-                            imported.video(), changes.corrections().isEmpty() ? "nothing was changed" : counts);
+            printf("%s: %s%n", imported.video(), changes.corrections().isEmpty() ? "nothing was changed" : counts);
             if (changes.outdated() > 0) {
                 note(imported.video() + " was labelled again since the export: " + changes.outdated()
                         + " untouched tracks of the file are left out, and none is deleted; --approve takes them");

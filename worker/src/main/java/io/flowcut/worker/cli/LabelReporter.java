@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Tells MLflow of finished labelling runs, and says what came out of them. */
@@ -30,15 +29,11 @@ record LabelReporter(Terminal terminal, RunTracking tracking) {
 
     /** Says what came out of a run, in words or as JSON, and tells MLflow of it; returns the exit code. */
     int report(LabelJob.Labelled finished, StorageConfig storage, OutputOptions output) {
-        if (!output.quiet) {
-            print(finished.summary(), finished.report());
-        }
-        if (output.json) {
-            terminal.json(result(finished.summary(), finished.report()));
-        }
+        RunSummary summary = finished.summary();
+        output.report(terminal, () -> print(summary, finished.report()), result(summary, finished.report()));
         // Last, for a server may take its time.
         track(finished, storage);
-        return exitCode(finished.summary());
+        return exitCode(summary);
     }
 
     /** The same for the labels of a model that was learned. Its workflow has told MLflow. */
@@ -86,10 +81,8 @@ record LabelReporter(Terminal terminal, RunTracking tracking) {
         }
         if (output.json) {
             Map<String, Object> result = result(sample.summary(), sample.report());
-            result.put(
-                    "estimate",
-                    new TreeMap<>(Map.of(
-                            "videos", preview.videos(), "frames", preview.frames(), "seconds", preview.seconds())));
+            record Estimate(long frames, double seconds, long videos) {}
+            result.put("estimate", new Estimate(preview.frames(), preview.seconds(), preview.videos()));
             terminal.json(result);
         }
         return exitCode(sample.summary());
@@ -135,24 +128,20 @@ record LabelReporter(Terminal terminal, RunTracking tracking) {
     void print(RunSummary summary, String report) {
         PrintWriter out = terminal.out();
         Counts counts = summary.counts();
-        out.printf(
-                Locale.ROOT,
+        terminal.printf(
                 "labelled %s: %s, %s in %s, %s%n",
                 count(counts.videos(), "video"),
                 count(counts.frames(), "frame"),
                 count(counts.masks(), "mask"),
                 count(counts.tracks(), "track"),
                 count(counts.segments(), "segment"));
-        long computed = summary.computed();
-        long reused = summary.reused();
-        out.printf(
-                Locale.ROOT,
+        terminal.printf(
                 "%.1f s, %.1f frames/s; labelled by: %s; reused %d of %d frame steps%n",
                 summary.seconds(),
                 summary.framesPerSecond(),
                 summary.labelledBy(),
-                reused,
-                computed + reused);
+                summary.reused(),
+                summary.computed() + summary.reused());
         if (summary.classes() != null) {
             out.println(describe(summary.classes()));
         }

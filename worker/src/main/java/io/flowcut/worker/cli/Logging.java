@@ -39,14 +39,11 @@ final class Logging {
         root.setLevel(debug ? Level.INFO : Level.WARN);
         Logger ours = context.getLogger("io.flowcut");
         ours.setLevel(debug ? Level.DEBUG : Level.INFO);
-        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
-        console.setName(CONSOLE);
-        console.setTarget("System.err");
         ThresholdFilter threshold = new ThresholdFilter();
         threshold.setLevel(debug ? "DEBUG" : "WARN");
         threshold.start();
+        ConsoleAppender<ILoggingEvent> console = console(context, debug ? PATTERN : "flowcut: %msg%n%nopex");
         console.addFilter(threshold);
-        start(console, context, debug ? PATTERN : "flowcut: %msg%n%nopex");
         (debug ? root : ours).addAppender(console);
         // It warns that it has no CUDA on every machine without a GPU; Devices says so where it matters.
         context.getLogger("ai.djl.onnxruntime.engine.OrtEngine").setLevel(debug ? Level.INFO : Level.ERROR);
@@ -70,11 +67,7 @@ final class Logging {
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.detachAppender(CONSOLE);
         context.getLogger("io.flowcut").detachAppender(CONSOLE);
-        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
-        console.setName(CONSOLE);
-        console.setTarget("System.err");
-        start(console, context, PATTERN);
-        root.addAppender(console);
+        root.addAppender(console(context, PATTERN));
         for (Handler handler : java.util.logging.Logger.getLogger("").getHandlers()) {
             handler.setFormatter(new JsonLog.OfJavaLogging());
         }
@@ -96,7 +89,9 @@ final class Logging {
     }
 
     private static void start(OutputStreamAppender<ILoggingEvent> appender, LoggerContext context, String pattern) {
-        Encoder<ILoggingEvent> encoder = Messages.areJson() ? new JsonLog() : lines(pattern);
+        PatternLayoutEncoder text = new PatternLayoutEncoder();
+        text.setPattern(pattern);
+        Encoder<ILoggingEvent> encoder = Messages.areJson() ? new JsonLog() : text;
         encoder.setContext(context);
         encoder.start();
         appender.setContext(context);
@@ -104,9 +99,11 @@ final class Logging {
         appender.start();
     }
 
-    private static PatternLayoutEncoder lines(String pattern) {
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-        encoder.setPattern(pattern);
-        return encoder;
+    private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, String pattern) {
+        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+        console.setName(CONSOLE);
+        console.setTarget("System.err");
+        start(console, context, pattern);
+        return console;
     }
 }

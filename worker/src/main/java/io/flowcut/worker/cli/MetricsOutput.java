@@ -22,14 +22,11 @@ public final class MetricsOutput {
 
     /** Writes a value, where it is asked for; a metric of no object is null. */
     void write(Object value, Terminal terminal) {
-        if (target.isEmpty()) {
-            return;
-        }
-        if (target.get().equals(STANDARD_OUTPUT)) {
+        if (target.equals(Optional.of(STANDARD_OUTPUT))) {
             terminal.json(value);
-            return;
+        } else if (target.isPresent()) {
+            Path file = Path.of(target.get()).toAbsolutePath();
+            OutputFolder.around(file).write(file.getFileName().toString(), Json.readable(value));
         }
-        Path file = Path.of(target.get()).toAbsolutePath();
-        OutputFolder.around(file).write(file.getFileName().toString(), Json.readable(value));
     }
 }

@@ -10,7 +10,6 @@ import io.flowcut.activities.models.store.install.HubModels;
 import io.flowcut.activities.models.store.install.ModelAdder;
 import io.flowcut.activities.models.store.install.ModelAdder.Added;
 import io.flowcut.worker.config.FlowCutConfig;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -115,35 +114,32 @@ final class ModelsAddCommand extends BaseCommand {
     }
 
     private void print(Added added) {
-        PrintWriter out = terminal().out();
         ModelCard about = added.card();
-        out.printf(
+        printf(
                 "%s %s: %s, %s, SHA-256 %s%n",
                 added.replaced() ? "replaced" : "added",
                 about.name(),
                 about.kind().word(),
                 about.precision().word(),
                 about.sha256().orElse("unknown"));
-        ModelsCommand.print(out, about.name(), added.comparisons(), added.finding());
+        ModelsCommand.print(terminal(), about.name(), added.comparisons(), added.finding());
         Optional<ImageSize> fixed = about.input().fixedSize();
         // A detector resizes images by itself.
         fixed.filter(size -> about.detector().isEmpty())
-                .ifPresent(size -> out.printf(
+                .ifPresent(size -> printf(
                         "%s: its graph has a fixed input size: it takes images of %s alone%s%n",
                         about.name(), size, about.patch() > 0 ? " (--set features.size=" + size + ")" : ""));
         if (about.origin().unverified()) {
-            out.printf("%s: unverified: no digest vouches for it%n", about.name());
+            printf("%s: unverified: no digest vouches for it%n", about.name());
         }
-        if (json.wanted) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("name", about.name());
-            result.put("sha256", about.sha256().orElse(""));
-            result.put("replaced", added.replaced());
-            result.put("unverified", about.origin().unverified());
-            result.put("right", added.finding().isRight());
-            result.put("trial", added.finding().text());
-            fixed.ifPresent(size -> result.put("fixedSize", size.toString()));
-            terminal().json(result);
-        }
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("name", about.name());
+        result.put("sha256", about.sha256().orElse(""));
+        result.put("replaced", added.replaced());
+        result.put("unverified", about.origin().unverified());
+        result.put("right", added.finding().isRight());
+        result.put("trial", added.finding().text());
+        fixed.ifPresent(size -> result.put("fixedSize", size.toString()));
+        json.print(terminal(), result);
     }
 }

@@ -11,12 +11,12 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,9 +51,7 @@ final class ModelsCommand extends BaseCommand {
             if (models.isEmpty()) {
                 terminal().err().println("no model in " + cache.root() + " (flowcut models add brings models in)");
             }
-            if (json.wanted) {
-                terminal().json(Map.of("cache", cache.root().toString(), "models", models));
-            }
+            json.print(terminal(), Map.of("cache", cache.root().toString(), "models", models));
             return ExitCode.DONE;
         }
 
@@ -62,17 +60,16 @@ final class ModelsCommand extends BaseCommand {
                 ModelFolder model = Architectures.find(cache, name);
                 ModelCard card = model.card();
                 if (!json.wanted) {
-                    terminal()
-                            .printf(
-                                    "%-24s %-8s %-11s %-4s %7.1f MB  %s%s%s%n",
-                                    name,
-                                    card.kind().word(),
-                                    model.engine().djlName(),
-                                    card.precision().word(),
-                                    megabytes(model),
-                                    model.digest().substring(0, SHORT_DIGEST),
-                                    card.origin().randomSeed().isPresent() ? "  random weights" : "",
-                                    card.origin().unverified() ? "  unverified" : "");
+                    printf(
+                            "%-24s %-8s %-11s %-4s %7.1f MB  %s%s%s%n",
+                            name,
+                            card.kind().word(),
+                            model.engine().djlName(),
+                            card.precision().word(),
+                            megabytes(model),
+                            model.digest().substring(0, SHORT_DIGEST),
+                            card.origin().randomSeed().isPresent() ? "  random weights" : "",
+                            card.origin().unverified() ? "  unverified" : "");
                 }
                 return describe(model);
             } catch (FlowCutException e) {
@@ -108,9 +105,9 @@ final class ModelsCommand extends BaseCommand {
                     Architectures.find(config.load(environment()).models().open(), name));
             if (json) {
                 terminal().json(about);
-                return ExitCode.DONE;
+            } else {
+                about.forEach((key, value) -> printf("%-14s %s%n", key, value));
             }
-            about.forEach((key, value) -> terminal().printf("%-14s %s%n", key, value));
             return ExitCode.DONE;
         }
     }
@@ -148,9 +145,7 @@ final class ModelsCommand extends BaseCommand {
             for (String name : names.isEmpty() ? cache.names() : names) {
                 right &= verify(cache, trial, name, results);
             }
-            if (json.wanted) {
-                terminal().json(Map.of("models", results, "right", right));
-            }
+            json.print(terminal(), Map.of("models", results, "right", right));
             return right ? ExitCode.DONE : ExitCode.FAILED;
         }
 
@@ -161,7 +156,7 @@ final class ModelsCommand extends BaseCommand {
                 model.checkDigest();
                 List<Comparison> comparisons = trial.compare(model);
                 Finding finding = trial.measure(model);
-                print(terminal().out(), name, comparisons, finding);
+                print(terminal(), name, comparisons, finding);
                 results.put(
                         name, comparisons.stream().map(Comparison::difference).toList());
                 return finding.isRight() && comparisons.stream().allMatch(Comparison::agrees);
@@ -182,16 +177,11 @@ final class ModelsCommand extends BaseCommand {
     }
 
     /** A line on the golden pairs, if there are any, and one on the trial. */
-    static void print(PrintWriter out, String name, List<Comparison> comparisons, Finding finding) {
+    static void print(Terminal terminal, String name, List<Comparison> comparisons, Finding finding) {
         if (!comparisons.isEmpty()) {
-            Comparison worst = comparisons.get(0);
-            for (Comparison comparison : comparisons) {
-                boolean worse =
-                        comparison.difference() / comparison.tolerance() > worst.difference() / worst.tolerance();
-                worst = worse ? comparison : worst;
-            }
-            out.printf(
-                    Locale.ROOT,
+            Comparison worst =
+                    Collections.max(comparisons, Comparator.comparingDouble(one -> one.difference() / one.tolerance()));
+            terminal.printf(
                     "%s: %s: largest difference %.2e over %d golden pairs (allowed: %.0e)%n",
                     name,
                     worst.agrees() ? "right" : "WRONG",
@@ -199,7 +189,7 @@ final class ModelsCommand extends BaseCommand {
                     comparisons.size(),
                     worst.tolerance());
         }
-        out.printf("%s: %s%s%n", name, finding.isRight() ? "" : "WRONG: ", finding.text());
+        terminal.printf("%s: %s%s%n", name, finding.isRight() ? "" : "WRONG: ", finding.text());
     }
 
     /** What is known of a model, in words and numbers. */

@@ -14,11 +14,28 @@ final class OutputOptions {
             description = "Print errors only, with no progress and no summary.")
     boolean quiet;
 
+    /** Says a result in words, unless the command is to be quiet, and then as JSON if that is asked for. */
+    void report(Terminal terminal, Runnable inWords, Object result) {
+        if (!quiet) {
+            inWords.run();
+        }
+        if (json) {
+            terminal.json(result);
+        }
+    }
+
     /** How a command that shows no progress reports. */
     static final class Json {
         @Option(
                 names = "--json",
                 description = "End standard output with one line of JSON; also when the command fails.")
         boolean wanted;
+
+        /** Ends the output with a result, if that is asked for. */
+        void print(Terminal terminal, Object result) {
+            if (wanted) {
+                terminal.json(result);
+            }
+        }
     }
 }

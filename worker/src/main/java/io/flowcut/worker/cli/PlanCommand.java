@@ -95,15 +95,12 @@ final class PlanCommand extends BaseCommand {
         double workerHours = frames * secondsPerFrame / 3600;
         double hours = workerHours / workers;
         double cost = workerHours * price;
-        terminal()
-                .printf(
-                        "%d frames at %.3f s on %d workers: %.1f hours, cost %.2f%n",
-                        frames, secondsPerFrame, workers, hours, cost);
-        terminal().printf("%.1f CPU-hours on %d cores a worker%n", workerHours * cores, cores);
-        if (json.wanted) {
-            record Estimate(double secondsPerFrame, double hours, double cost, double cpuHours) {}
-            terminal().json(new Estimate(secondsPerFrame, hours, cost, workerHours * cores));
-        }
+        printf(
+                "%d frames at %.3f s on %d workers: %.1f hours, cost %.2f%n",
+                frames, secondsPerFrame, workers, hours, cost);
+        printf("%.1f CPU-hours on %d cores a worker%n", workerHours * cores, cores);
+        record Estimate(double secondsPerFrame, double hours, double cost, double cpuHours) {}
+        json.print(terminal(), new Estimate(secondsPerFrame, hours, cost, workerHours * cores));
         return ExitCode.DONE;
     }
 
@@ -124,13 +121,12 @@ final class PlanCommand extends BaseCommand {
         String proposer = plan.proposers().stream()
                 .map(one -> one.name().toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining(" and "));
-        terminal()
-                .printf(
-                        "objects are proposed by %s, with %s masks%n",
-                        proposer, run.segmenters().allMatch(Segmenter::getsFineMasks) ? "fine" : "coarse");
+        printf(
+                "objects are proposed by %s, with %s masks%n",
+                proposer, run.segmenters().allMatch(Segmenter::getsFineMasks) ? "fine" : "coarse");
         List<Object> steps = new ArrayList<>();
         for (RunPlan.Planned step : run.steps()) {
-            terminal().printf("%s, on the queue %s%n", step.name(), step.queue());
+            printf("%s, on the queue %s%n", step.name(), step.queue());
             Map<String, Object> settings = new LinkedHashMap<>();
             for (Record part : step.settings()) {
                 schema.sections(part)
@@ -139,14 +135,12 @@ final class PlanCommand extends BaseCommand {
                                     asGiven.getOrDefault(section, Map.of()).get(name);
                             settings.put(section + "." + name, value);
                             String adapted = value.equals(asked) ? "" : " (adapted from " + asked + ")";
-                            terminal().printf("  %s.%s=%s%s%n", section, name, value, adapted);
+                            printf("  %s.%s=%s%s%n", section, name, value, adapted);
                         }));
             }
             steps.add(Map.of("step", step.name(), "queue", step.queue(), "settings", settings));
         }
-        if (json.wanted) {
-            terminal().json(Map.of("proposer", proposer, "steps", steps));
-        }
+        json.print(terminal(), Map.of("proposer", proposer, "steps", steps));
         return ExitCode.DONE;
     }
 
@@ -170,9 +164,9 @@ final class PlanCommand extends BaseCommand {
                                 + " here, or with --set storage.scratch=NEW-FOLDER");
             }
             // Nearly all of it is the start of the run, which a long job pays once.
-            seconds -= step.path("step").asText().equals(RunSummary.OTHER)
-                    ? step.path("seconds").asDouble()
-                    : 0;
+            if (step.path("step").asText().equals(RunSummary.OTHER)) {
+                seconds -= step.path("seconds").asDouble();
+            }
         }
         return seconds / labelled;
     }

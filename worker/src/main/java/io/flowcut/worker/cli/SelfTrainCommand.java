@@ -1,6 +1,5 @@
 package io.flowcut.worker.cli;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -12,8 +11,6 @@ import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.SelfTrainResult;
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -44,6 +41,7 @@ import picocli.CommandLine.Option;
         })
 final class SelfTrainCommand extends BaseCommand {
     private static final int LISTED_VIDEOS = 20;
+    private static final String ROW = "%7s %7s %7s  %9s %9s %9s  %s%n";
 
     @Mixin
     private VideoOptions videos;
@@ -86,12 +84,7 @@ final class SelfTrainCommand extends BaseCommand {
     }
 
     private int report(SelfTrainResult result) {
-        if (!output.quiet) {
-            print(result);
-        }
-        if (output.json) {
-            terminal().json(Json.COMPACT.convertValue(result, new TypeReference<Map<String, Object>>() {}));
-        }
+        output.report(terminal(), () -> print(result), Json.COMPACT.convertValue(result, Map.class));
         return result.state().equals("done") ? ExitCode.DONE : ExitCode.DONE_WITH_SKIPPED_VIDEOS;
     }
 
@@ -102,27 +95,12 @@ final class SelfTrainCommand extends BaseCommand {
         print("the model's labels", result.predicted());
 
         Comparison comparison = result.comparison();
-        terminal().printf("%n%23s  %29s%n", "TRACKS", "MASKS");
-        String row = "%7s %7s %7s  %9s %9s %9s  %s%n";
-        terminal().printf(row, "ADDED", "DROPPED", "KEPT", "ADDED", "DROPPED", "KEPT", "VIDEO");
-        List<Comparison.Video> rows = new ArrayList<>(
-                comparison.videos().stream().limit(LISTED_VIDEOS).toList());
-        rows.add(new Comparison.Video(
-                comparison.videos().size() > LISTED_VIDEOS ? "(all, also those not listed)" : "(all)",
-                comparison.total()));
-        for (Comparison.Video video : rows) {
-            Comparison.Counts counts = video.counts();
-            terminal()
-                    .printf(
-                            row,
-                            counts.addedTracks(),
-                            counts.droppedTracks(),
-                            counts.keptTracks(),
-                            counts.addedMasks(),
-                            counts.droppedMasks(),
-                            counts.keptMasks(),
-                            video.videoId());
-        }
+        printf("%n%23s  %29s%n", "TRACKS", "MASKS");
+        printf(ROW, "ADDED", "DROPPED", "KEPT", "ADDED", "DROPPED", "KEPT", "VIDEO");
+        comparison.videos().stream().limit(LISTED_VIDEOS).forEach(video -> print(video.counts(), video.videoId()));
+        print(
+                comparison.total(),
+                comparison.videos().size() > LISTED_VIDEOS ? "(all, also those not listed)" : "(all)");
         text.println();
         result.warnings().forEach(warning -> text.println("warning: " + warning));
         Stream.concat(result.labels().failures().stream(), result.predicted().failures().stream())
@@ -132,13 +110,24 @@ final class SelfTrainCommand extends BaseCommand {
         text.println("comparison: " + Location.of(comparison.file()));
     }
 
+    private void print(Comparison.Counts counts, String video) {
+        printf(
+                ROW,
+                counts.addedTracks(),
+                counts.droppedTracks(),
+                counts.keptTracks(),
+                counts.addedMasks(),
+                counts.droppedMasks(),
+                counts.keptMasks(),
+                video);
+    }
+
     private void print(String title, LabelResult labels) {
-        terminal()
-                .printf(
-                        "%s: %s in %s, %s%n",
-                        title,
-                        Markdown.count(labels.counts().masks(), "mask"),
-                        Markdown.count(labels.counts().tracks(), "track"),
-                        Location.of(labels.annotations()).parent());
+        printf(
+                "%s: %s in %s, %s%n",
+                title,
+                Markdown.count(labels.counts().masks(), "mask"),
+                Markdown.count(labels.counts().tracks(), "track"),
+                Location.of(labels.annotations()).parent());
     }
 }

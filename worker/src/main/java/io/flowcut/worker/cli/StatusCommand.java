@@ -57,12 +57,7 @@ final class StatusCommand extends BaseCommand {
 
     private int list(Jobs jobs) {
         List<JobStatus> all = jobs.list(MOST_LISTED);
-        if (json.wanted) {
-            terminal().json(Map.of("jobs", all));
-        } else {
-            terminal().out().print(StatusTable.of(all));
-            terminal().out().flush();
-        }
+        print(Map.of("jobs", all), StatusTable.of(all));
         return ExitCode.DONE;
     }
 
@@ -81,16 +76,19 @@ final class StatusCommand extends BaseCommand {
             TimeUnit.SECONDS.sleep(REFRESH_SECONDS);
             status = jobs.status(job);
         }
-        if (json.wanted) {
-            terminal().json(status);
-        } else {
-            terminal().out().print(StatusTable.of(status));
-            terminal().out().flush();
-        }
+        print(status, StatusTable.of(status));
         if (!status.open() && !status.state().equals("done")) {
             return ExitCode.FAILED;
         }
         boolean skipped = status.videos() != null && status.videos().failed() > 0;
         return skipped && !status.open() ? ExitCode.DONE_WITH_SKIPPED_VIDEOS : ExitCode.DONE;
+    }
+
+    private void print(Object result, String table) {
+        if (json.wanted) {
+            terminal().json(result);
+        } else {
+            printf("%s", table);
+        }
     }
 }

@@ -28,12 +28,8 @@ final class StatusTable {
     static String of(JobStatus job) {
         StringBuilder text = new StringBuilder();
         row(text, "job      %s", job.job());
-        row(
-                text,
-                "state    %s%s%s",
-                job.state(),
-                job.stage().isEmpty() ? "" : ", stage " + job.stage(),
-                job.message().isEmpty() ? "" : ": " + job.message());
+        String stage = job.stage().isEmpty() ? "" : ", stage " + job.stage();
+        row(text, "state    %s%s%s", job.state(), stage, job.message().isEmpty() ? "" : ": " + job.message());
         String time = ProgressDisplay.readable(job.seconds());
         row(text, "started  %s, %s %s", job.startedAt(), job.open() ? "running for" : "took", time);
         if (job.total() > 0) {
@@ -56,12 +52,8 @@ final class StatusTable {
 
     private static void gpu(StringBuilder text, JobStatus.Gpu gpu) {
         String time = ProgressDisplay.readable(gpu.seconds());
-        row(
-                text,
-                "GPU      %s; %d frames computed on any queue, %d of them twice",
-                time,
-                gpu.frames(),
-                gpu.framesTwice());
+        String format = "GPU      %s; %d frames computed on any queue, %d of them twice";
+        row(text, format, time, gpu.frames(), gpu.framesTwice());
         if (gpu.cost() > 0) {
             row(text, "cost     %.2f so far, %.2f expected", gpu.cost(), gpu.expectedCost());
         }
@@ -83,14 +75,10 @@ final class StatusTable {
     }
 
     private static void videos(StringBuilder text, JobStatus.Videos videos) {
-        row(
-                text,
-                "videos   %d of %d done, %d failed, %d in progress",
-                videos.done(),
-                videos.total(),
-                videos.failed(),
-                videos.inWork().size());
-        if (!videos.inWork().isEmpty()) {
+        String format = "videos   %d of %d done, %d failed, %d in progress";
+        int inWork = videos.inWork().size();
+        row(text, format, videos.done(), videos.total(), videos.failed(), inWork);
+        if (inWork > 0) {
             text.append('\n');
             row(text, "%-10s %-10s %13s  %s", "STATE", "STAGE", "FRAMES", "VIDEO");
             for (JobStatus.InWork video : videos.inWork()) {

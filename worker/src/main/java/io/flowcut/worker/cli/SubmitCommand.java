@@ -101,12 +101,8 @@ final class SubmitCommand extends BaseCommand {
                 Job.Submission<?, ?> learning = Submissions.selfTraining(
                         loaded, job.inputs(), out, job.name(), Optional.empty(), replace, made -> made);
                 // Its workers find the videos.
-                print(
-                        new LabelJob.Submitted(
-                                learning.id(),
-                                0,
-                                new Jobs(service.client()).submit(learning, storage, order, existing)),
-                        output);
+                var state = new Jobs(service.client()).submit(learning, storage, order, existing);
+                print(new LabelJob.Submitted(learning.id(), 0, state), output);
                 return ExitCode.DONE;
             }
             print(

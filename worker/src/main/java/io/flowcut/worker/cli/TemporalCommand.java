@@ -31,10 +31,7 @@ final class TemporalCommand extends BaseCommand {
                 String done = registered.isEmpty()
                         ? "all search attributes are there already"
                         : "registered " + String.join(", ", registered);
-                terminal()
-                        .printf(
-                                "%s in the namespace %s%n",
-                                done, service.connection().namespace());
+                printf("%s in the namespace %s%n", done, service.connection().namespace());
             }
             return ExitCode.DONE;
         }
@@ -70,10 +67,7 @@ final class TemporalCommand extends BaseCommand {
                 removed = new ServiceSetup(service.client()).makeCurrent(version);
             }
             String also = removed.isEmpty() ? "" : "; removed " + String.join(", ", removed);
-            terminal()
-                    .printf(
-                            "%s is the current version of %s%s%n",
-                            version.getBuildId(), version.getDeploymentName(), also);
+            printf("%s is the current version of %s%s%n", version.getBuildId(), version.getDeploymentName(), also);
             return ExitCode.DONE;
         }
     }

@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import picocli.CommandLine.Command;
@@ -33,18 +34,16 @@ final class TrackingCommand extends BaseCommand {
 
         @Override
         public Integer call() {
+            StorageConfig storage = config.load(environment()).storage();
             Pushed pushed;
             try {
-                pushed = program()
-                        .tracking()
-                        .push(Location.of(out), config.load(environment()).storage());
+                pushed = program().tracking().push(Location.of(out), storage);
             } catch (TrackingException e) {
                 throw new FlowCutException(ErrorType.TRACKING, String.valueOf(e.getMessage()), e);
             }
-            terminal()
-                    .printf(
-                            "sent %d events of %d runs%n",
-                            pushed.events(), pushed.pages().size());
+            printf(
+                    "sent %d events of %d runs%n",
+                    pushed.events(), pushed.pages().size());
             pushed.leftOut().forEach(line -> terminal().out().println("warning: " + line));
             if (pushed.trouble().isPresent()) {
                 throw new FlowCutException(

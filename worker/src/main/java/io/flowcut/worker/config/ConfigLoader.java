@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.config.Settings;
@@ -38,7 +38,7 @@ public final class ConfigLoader {
     private static final Pattern SERVICE_VARIABLE =
             Pattern.compile("(.*_)?(SERVICE_HOST|SERVICE_PORT.*|PORT(_\\d.*)?)");
 
-    private final ConfigSchema schema = new ConfigSchema();
+    private static final ConfigSchema SCHEMA = new ConfigSchema();
     private final Map<String, String> environment;
 
     /**
@@ -49,12 +49,6 @@ public final class ConfigLoader {
         this.environment = Map.copyOf(environment);
     }
 
-    /**
-     * Loads the configuration.
-     *
-     * @param file YAML file, when there is one
-     * @param assignments {@code section.key=value}, in order
-     */
     public FlowCutConfig load(Optional<Path> file, List<String> assignments) {
         return load(Map.of(), file, assignments);
     }
@@ -63,7 +57,6 @@ public final class ConfigLoader {
      * Loads the configuration on top of settings that take the place of the defaults, such as those of a {@link Preset}.
      *
      * @param base settings by key
-     * @param file YAML file, when there is one
      * @param assignments {@code section.key=value}, in order
      */
     public FlowCutConfig load(Map<String, Object> base, Optional<Path> file, List<String> assignments) {
@@ -76,7 +69,7 @@ public final class ConfigLoader {
                 throw FlowCutException.config(
                         "--set " + assignment + ": expected section.key=value, such as ncut.tau=0.3");
             }
-            ConfigKey key = schema.require(assignment.substring(0, equals).trim(), "--set");
+            ConfigKey key = SCHEMA.require(assignment.substring(0, equals).trim(), "--set");
             given.put(key.key(), key.parse(assignment.substring(equals + 1)));
         }
         return build(given);
@@ -90,9 +83,8 @@ public final class ConfigLoader {
      * @param parts of the configuration that a request decides; what belongs to workers is refused
      */
     public static FlowCutConfig ofRequest(Map<String, Object> settings, Record... parts) {
-        ConfigLoader loader = new ConfigLoader(Map.of());
         Map<String, Object> given = new LinkedHashMap<>();
-        loader.flatten("settings", "", Json.COMPACT.valueToTree(settings), given);
+        flatten("settings", "", Json.COMPACT.valueToTree(settings), given);
         List<String> allowed = Stream.of(parts)
                 .flatMap(part -> ConfigSchema.values(part).keySet().stream())
                 .map(ConfigKey::key)
@@ -106,15 +98,14 @@ public final class ConfigLoader {
                                 .collect(Collectors.joining(".*, ", "", ".*")));
             }
         }
-        return loader.build(given);
+        return build(given);
     }
 
     /** Loads the settings that run.json has recorded. */
     public static FlowCutConfig ofRun(JsonNode sections) {
-        ConfigLoader loader = new ConfigLoader(Map.of());
         Map<String, Object> given = new LinkedHashMap<>();
-        loader.flatten("run.json", "", sections, given);
-        return loader.build(given);
+        flatten("run.json", "", sections, given);
+        return build(given);
     }
 
     /** The settings, by their keys, with which a request gets the labelling, assembly and training of a configuration. */
@@ -123,7 +114,7 @@ public final class ConfigLoader {
         Map<String, Object> backbone =
                 Map.of("network.backbone", config.training().network().backbone());
         Map<String, Object> usual = computing(FlowCutConfig.DEFAULT);
-        Map<String, Object> withBackbone = computing(new ConfigLoader(Map.of()).build(backbone));
+        Map<String, Object> withBackbone = computing(build(backbone));
         Map<String, Object> settings = computing(config);
         settings.entrySet()
                 .removeIf(one -> usual.entrySet().contains(one)
@@ -154,14 +145,13 @@ public final class ConfigLoader {
         return build(given);
     }
 
-    private FlowCutConfig build(Map<String, Object> given) {
-        return schema.build(Preset.Training.forBackbone(given));
+    private static FlowCutConfig build(Map<String, Object> given) {
+        return (FlowCutConfig) ConfigSchema.rebuild(FlowCutConfig.DEFAULT, Preset.Training.forBackbone(given));
     }
 
-    private void readFile(Path file, Map<String, Object> given) {
+    private static void readFile(Path file, Map<String, Object> given) {
         JsonNode root;
-        ObjectMapper mapper = new ObjectMapper(new YAMLFactory());
-        mapper.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+        ObjectMapper mapper = new YAMLMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
         byte[] content = new byte[0];
         try {
             content = Files.readAllBytes(file);
@@ -199,14 +189,14 @@ public final class ConfigLoader {
         return where + e.getOriginalMessage().lines().findFirst().orElse("");
     }
 
-    private void flatten(String source, String prefix, JsonNode node, Map<String, Object> given) {
+    private static void flatten(String source, String prefix, JsonNode node, Map<String, Object> given) {
         for (Map.Entry<String, JsonNode> property : node.properties()) {
             String name = prefix + property.getKey();
             JsonNode value = property.getValue();
-            if (value.isObject() && schema.find(name).isEmpty()) {
+            if (value.isObject() && SCHEMA.find(name).isEmpty()) {
                 flatten(source, name + ".", value, given);
-            } else if (!value.isNull() || !schema.hasSection(name)) {
-                ConfigKey key = schema.require(name, source);
+            } else if (!value.isNull() || !SCHEMA.hasSection(name)) {
+                ConfigKey key = SCHEMA.require(name, source);
                 if (value.isArray() && key.section().equals("classes") && key.type() == String.class) {
                     value = TextNode.valueOf(joined(key, value));
                 }
@@ -230,7 +220,7 @@ public final class ConfigLoader {
     }
 
     private void readEnvironment(Map<String, Object> given) {
-        Map<String, ConfigKey> byVariable = Maps.uniqueIndex(schema.keys(), ConfigKey::environmentName);
+        Map<String, ConfigKey> byVariable = Maps.uniqueIndex(SCHEMA.keys(), ConfigKey::environmentName);
         new TreeMap<>(environment).forEach((variable, value) -> {
             if (!variable.startsWith(ENVIRONMENT_PREFIX)) {
                 return;
@@ -243,9 +233,9 @@ public final class ConfigLoader {
             String rest = variable.substring(ENVIRONMENT_PREFIX.length());
             String section = rest.contains("_") ? rest.substring(0, rest.indexOf('_')) : rest;
             // Other FLOWCUT_ variables belong to the launcher or to the cluster.
-            if (schema.hasSection(section.toLowerCase(Locale.ROOT))
+            if (SCHEMA.hasSection(section.toLowerCase(Locale.ROOT))
                     && !SERVICE_VARIABLE.matcher(rest).matches()) {
-                schema.require(camel(rest), "environment variable " + variable);
+                SCHEMA.require(camel(rest), "environment variable " + variable);
             }
         });
     }

@@ -102,15 +102,7 @@ public final class ConfigSchema {
         }
     }
 
-    /**
-     * Builds the configuration: defaults, except where a value is given.
-     *
-     * @param given values of the right type by key
-     */
-    FlowCutConfig build(Map<String, Object> given) {
-        return (FlowCutConfig) rebuild(FlowCutConfig.DEFAULT, given);
-    }
-
+    /** @param given values of the right type by key, which take the place of the defaults */
     static Record rebuild(Record defaults, Map<String, Object> given) {
         Section section = defaults.getClass().getAnnotation(Section.class);
         Map<String, Object> values = new HashMap<>();

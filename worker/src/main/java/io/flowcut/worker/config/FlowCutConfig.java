@@ -9,13 +9,6 @@ import java.util.Map;
  * The whole configuration of the program.
  *
  * @param pipeline decides what is computed, and travels in the requests
- * @param assembly which segments become a training dataset
- * @param training how a model is trained from it
- * @param storage where results are kept
- * @param models where models lie
- * @param worker how this process works
- * @param metrics where this process shows its metrics and its health
- * @param log how this process writes its log
  */
 public record FlowCutConfig(
         PipelineConfig pipeline,

@@ -46,10 +46,8 @@ public record Evaluation(String name, Path groundTruth, Path predicted, Map<Stri
     /** @throws TrackingException when no run made the labels as they are now, or the folder cannot be written */
     void append(Location out, OutputOutbox outbox) {
         Path folder = out.path().orElseThrow();
-        try (FileChannel channel = FileChannel.open(
-                        folder.resolve(OutputNames.EVALUATION_LOCK),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE);
+        Path lock = folder.resolve(OutputNames.EVALUATION_LOCK);
+        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock ignored = channel.lock()) {
             String key = outbox.lastRun(
                             Map.of(OutputOutbox.COMMAND_TAG, "flowcut label", OutputOutbox.DIGEST_TAG, digest(folder)))
@@ -57,11 +55,8 @@ public record Evaluation(String name, Path groundTruth, Path predicted, Map<Stri
                             + " flowcut label, or flowcut result, records a new one"))
                     .key();
             outbox.append(key, new MetricsLogged(points(name, metrics, outbox.events(key))));
-            outbox.append(
-                    key,
-                    new TagsSet(Map.of(
-                            "flowcut.groundTruth." + name,
-                            groundTruth.toAbsolutePath().normalize().toString())));
+            String truth = groundTruth.toAbsolutePath().normalize().toString();
+            outbox.append(key, new TagsSet(Map.of("flowcut.groundTruth." + name, truth)));
         } catch (IOException e) {
             throw new TrackingException(out + ": cannot be read or written: " + e, e);
         }

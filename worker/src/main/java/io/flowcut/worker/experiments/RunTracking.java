@@ -68,6 +68,7 @@ public final class RunTracking {
     private static final long INTERVAL = TimeUnit.SECONDS.toNanos(30);
 
     private static final String ESTIMATE = "estimate";
+    private static final Map<String, String> LABELLING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut label");
 
     private static final Logger log = LoggerFactory.getLogger(RunTracking.class);
 
@@ -227,10 +228,7 @@ public final class RunTracking {
                 // Nothing waits for a later push then.
                 return Optional.of("tracking: not recorded: " + e.getMessage());
             }
-            outbox.save();
-            return tracking.hasServer()
-                    ? outbox.push(tracking, () -> {}).warning(trouble -> OutputOutbox.later(trouble, out))
-                    : Optional.empty();
+            return outbox.send(tracking, () -> {}).warning(trouble -> OutputOutbox.later(trouble, out));
         } catch (TrackingException e) {
             return Optional.of(OutputOutbox.later(String.valueOf(e.getMessage()), out));
         } catch (FlowCutException e) {
@@ -255,17 +253,14 @@ public final class RunTracking {
      * @return what went wrong, in one line
      */
     public Optional<String> record(Location out, StorageConfig storage, Estimate estimate) {
-        return change(
-                out,
-                storage,
-                (files, outbox) -> outbox.lastRun(Map.of(OutputOutbox.COMMAND_TAG, "flowcut label"))
-                        .ifPresent(run -> {
-                            List<MetricPoint> changed =
-                                    Evaluation.points(ESTIMATE, estimate.metrics(), outbox.events(run.key()));
-                            if (!changed.isEmpty()) {
-                                outbox.append(run.key(), new MetricsLogged(changed));
-                            }
-                        }));
+        return change(out, storage, (files, outbox) -> {
+            outbox.lastRun(LABELLING).map(LinkedRun::key).ifPresent(key -> {
+                List<MetricPoint> changed = Evaluation.points(ESTIMATE, estimate.metrics(), outbox.events(key));
+                if (!changed.isEmpty()) {
+                    outbox.append(key, new MetricsLogged(changed));
+                }
+            });
+        });
     }
 
     /** Why the model of a training will not reach MLflow, with the remedy; empty also when the server cannot be asked. */
@@ -292,7 +287,7 @@ public final class RunTracking {
             if (files.stat(out).isEmpty()) {
                 throw FlowCutException.badInput(out, "no such output folder");
             }
-            Pushed pushed = new Pushed(Map.of(), 0, List.of(), List.of());
+            Pushed pushed = Pushed.NOTHING;
             if (files.stat(out.resolve(OutputNames.SELF_TRAINING)).isPresent()) {
                 for (SelfTrainStage stage : SelfTrainStage.values()) {
                     pushed = pushed.plus(push(files, out.resolve(stage.folder())));
@@ -312,16 +307,6 @@ public final class RunTracking {
         try (OutputOutbox outbox = new OutputOutbox(files, out)) {
             return outbox.push(tracking, () -> {});
         }
-    }
-
-    /** The output folder and what was labelled, by which people tell runs apart. */
-    private static String title(RunSummary summary) {
-        Iterator<RunSummary.Video> videos = summary.videos().iterator();
-        if (!videos.hasNext()) {
-            return summary.name();
-        }
-        int others = summary.counts().videos() - 1;
-        return summary.name() + ": " + videos.next().videoId() + (others > 0 ? " and " + others + " more" : "");
     }
 
     /** The videos that were labelled, as a dataset. */
@@ -362,7 +347,12 @@ public final class RunTracking {
 
     private static Map<String, String> tags(RunSummary summary) {
         Map<String, String> tags = new LinkedHashMap<>();
-        tags.put("mlflow.runName", "label " + title(summary));
+        // The output folder and what was labelled, by which people tell runs apart.
+        Iterator<RunSummary.Video> videos = summary.videos().iterator();
+        String others =
+                summary.counts().videos() > 1 ? " and " + (summary.counts().videos() - 1) + " more" : "";
+        String labelled = videos.hasNext() ? ": " + videos.next().videoId() + others : "";
+        tags.put("mlflow.runName", "label " + summary.name() + labelled);
         tags.put("flowcut.dataset", summary.name());
         tags.put(OutputOutbox.DIGEST_TAG, summary.digests().dataset());
         tags.put("flowcut.labelledBy", summary.labelledBy());
@@ -457,22 +447,16 @@ public final class RunTracking {
         profile.put("trainSegments", result.train().segments());
         profile.put("valSegments", result.val().segments());
         profile.put("instances", result.train().instances() + result.val().instances());
-        DatasetLogged dataset = new DatasetLogged(
-                name,
-                result.digest(),
-                folder.uri(),
-                described.path("schema").toString(),
-                profile.toString(),
-                "training");
-        List<LinkedRun> labels = described
-                .path("labels")
-                .valueStream()
-                .filter(uri -> LabelRun.mayBeIn(uri.asText()))
-                .flatMap(
-                        uri -> OutputOutbox.lastRun(
-                                files, Location.of(uri.asText()), Map.of(OutputOutbox.COMMAND_TAG, "flowcut label"))
-                                .stream())
-                .toList();
+        String columns = described.path("schema").toString();
+        DatasetLogged dataset =
+                new DatasetLogged(name, result.digest(), folder.uri(), columns, profile.toString(), "training");
+        List<LinkedRun> labels = new ArrayList<>();
+        for (JsonNode uri : described.path("labels")) {
+            if (LabelRun.mayBeIn(uri.asText())) {
+                OutputOutbox.lastRun(files, Location.of(uri.asText()), LABELLING)
+                        .ifPresent(labels::add);
+            }
+        }
         return labels.isEmpty() ? List.of(dataset) : List.of(dataset, new RunsLinked("labels", labels));
     }
 }

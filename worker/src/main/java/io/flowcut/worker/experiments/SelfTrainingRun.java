@@ -26,6 +26,7 @@ import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingData;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,11 +56,7 @@ public final class SelfTrainingRun {
     public Tracked bringUpToDate(Runnable alive) {
         try (OutputOutbox outbox = new OutputOutbox(files, output)) {
             append(outbox);
-            outbox.save();
-            if (!tracking.hasServer()) {
-                return new Tracked(Optional.empty(), Optional.empty());
-            }
-            Pushed pushed = outbox.push(tracking, alive);
+            Pushed pushed = outbox.send(tracking, alive);
             return new Tracked(
                     Optional.ofNullable(pushed.pages().get(stages.job())),
                     pushed.warning(trouble -> OutputOutbox.later(trouble, output)));
@@ -74,21 +71,13 @@ public final class SelfTrainingRun {
         if (reached.finished().isEmpty()) {
             Map<String, String> params = new TreeMap<>();
             stages.settings().forEach((name, value) -> params.put(name, String.valueOf(value)));
-            Map<String, String> tags = Map.of(
-                    OutputOutbox.COMMAND_TAG,
-                    "flowcut self-train",
-                    "mlflow.source.type",
-                    "JOB",
-                    "flowcut.dataset",
-                    stages.name());
+            Map<String, String> tags = new HashMap<>();
+            tags.put(OutputOutbox.COMMAND_TAG, "flowcut self-train");
+            tags.put("mlflow.source.type", "JOB");
+            tags.put("flowcut.dataset", stages.name());
+            long start = stages.labels().startedMillis();
             outbox.append(
-                    key,
-                    new RunStarted(
-                            tracking.experiment(),
-                            "self-train " + stages.name(),
-                            stages.labels().startedMillis(),
-                            params,
-                            tags));
+                    key, new RunStarted(tracking.experiment(), "self-train " + stages.name(), start, params, tags));
         } else {
             nestFinished(outbox, reached.finished().get());
         }
@@ -99,11 +88,8 @@ public final class SelfTrainingRun {
             // A training shows its curves while it runs, and leaves no outbox if it fails.
             TrainingData data = new DatasetReader(new LabelFiles(files))
                     .read(stages.training().dataset());
-            nest(
-                    outbox,
-                    TrainingTracker.run(stages.training(), data, tracking.experiment()),
-                    System.currentTimeMillis(),
-                    end);
+            LinkedRun training = TrainingTracker.run(stages.training(), data, tracking.experiment());
+            nest(outbox, training, System.currentTimeMillis(), end);
         }
         reached.changes().ifPresent(counts -> {
             Map<String, Double> metrics =

@@ -43,7 +43,7 @@ final class Endpoint implements AutoCloseable {
 
     Endpoint(MetricsConfig config, Duration reportEvery, Duration checkEvery) {
         server = listen(config);
-        GpuMetrics.bind(registry);
+        GpuMetrics.bind(registry, GpuMetrics::read);
         Gauge.builder(Metric.READY.meterName(), () -> readiness.troubles().isEmpty() ? 1 : 0)
                 .register(registry);
         scope = new RootScopeBuilder()
@@ -81,9 +81,8 @@ final class Endpoint implements AutoCloseable {
 
     private static void answer(HttpExchange exchange, int status, String type, String text) throws IOException {
         try (exchange) {
-            if (!exchange.getRequestURI()
-                    .getPath()
-                    .equals(exchange.getHttpContext().getPath())) {
+            String path = exchange.getRequestURI().getPath();
+            if (!path.equals(exchange.getHttpContext().getPath())) {
                 exchange.sendResponseHeaders(404, -1);
                 return;
             }

@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -34,11 +33,7 @@ final class GpuMetrics {
 
     private GpuMetrics() {}
 
-    /** Shows the GPUs of this machine, if there are any. */
-    static void bind(MeterRegistry registry) {
-        bind(registry, GpuMetrics::read);
-    }
-
+    /** Shows the GPUs that a reader finds, if there are any. */
     static void bind(MeterRegistry registry, Supplier<List<Gpu>> reader) {
         Supplier<List<Gpu>> recent = Suppliers.memoizeWithExpiration(reader::get, KEPT_SECONDS, TimeUnit.SECONDS)::get;
         for (Gpu gpu : recent.get()) {
@@ -62,7 +57,7 @@ final class GpuMetrics {
         return Gauge.builder(metric.meterName(), now).tag("gpu", gpu.index());
     }
 
-    private static List<Gpu> read() {
+    static List<Gpu> read() {
         try {
             Process process = new ProcessBuilder(QUERY)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -85,14 +80,11 @@ final class GpuMetrics {
 
     /** Reads what nvidia-smi answers to {@link #QUERY}. */
     static List<Gpu> parse(String text) {
-        List<Gpu> gpus = new ArrayList<>();
-        text.lines().forEach(line -> {
-            String[] fields = line.trim().split("\\s*,\\s*");
-            if (fields.length == 4) {
-                gpus.add(new Gpu(fields[0], number(fields[1]) * MIB, number(fields[2]) * MIB, number(fields[3]) / 100));
-            }
-        });
-        return gpus;
+        return text.lines()
+                .map(line -> line.trim().split("\\s*,\\s*"))
+                .filter(cells -> cells.length == 4)
+                .map(cells -> new Gpu(cells[0], number(cells[1]) * MIB, number(cells[2]) * MIB, number(cells[3]) / 100))
+                .toList();
     }
 
     /** What a GPU does not know it answers with {@code [N/A]}. */

@@ -40,14 +40,9 @@ public final class Observability implements AutoCloseable {
     private final Optional<Endpoint> endpoint;
     private final Optional<Tracing> tracing;
 
-    private Observability(Optional<Endpoint> endpoint, Optional<Tracing> tracing) {
-        this.endpoint = endpoint;
-        this.tracing = tracing;
-    }
-
     /** Shows nothing. */
     public static Observability off() {
-        return new Observability(Optional.empty(), Optional.empty());
+        return start(MetricsConfig.DEFAULT, Map.of());
     }
 
     /**
@@ -58,15 +53,13 @@ public final class Observability implements AutoCloseable {
      *     OTEL_* variable is not understood
      */
     public static Observability start(MetricsConfig config, Map<String, String> environment) {
-        return start(config, environment, REPORT_INTERVAL, CHECK_INTERVAL);
+        return new Observability(config, environment, REPORT_INTERVAL, CHECK_INTERVAL);
     }
 
-    static Observability start(
-            MetricsConfig config, Map<String, String> environment, Duration reportEvery, Duration checkEvery) {
-        Optional<Endpoint> endpoint =
-                config.port() == 0 ? Optional.empty() : Optional.of(new Endpoint(config, reportEvery, checkEvery));
+    Observability(MetricsConfig config, Map<String, String> environment, Duration reportEvery, Duration checkEvery) {
+        endpoint = config.port() == 0 ? Optional.empty() : Optional.of(new Endpoint(config, reportEvery, checkEvery));
         try {
-            return new Observability(endpoint, Tracing.start(environment));
+            tracing = Tracing.start(environment);
         } catch (RuntimeException e) {
             endpoint.ifPresent(Endpoint::close);
             throw e;

@@ -3,21 +3,19 @@ package io.flowcut.worker.observability;
 import io.flowcut.activities.base.storage.StorageListener;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** What goes in and out of the storage of this process. */
 final class StoreMetrics implements StorageListener {
-    private final Map<Quantity, Counter> counters = new EnumMap<>(Quantity.class);
+    private final MeterRegistry registry;
 
     /** Registers all counters, so that they are shown from 0 on. */
     StoreMetrics(MeterRegistry registry) {
-        Stream.of(Quantity.values()).forEach(quantity -> counters.put(quantity, counter(quantity, registry)));
+        this.registry = registry;
+        Stream.of(Quantity.values()).forEach(this::counter);
     }
 
-    private static Counter counter(Quantity quantity, MeterRegistry registry) {
+    private Counter counter(Quantity quantity) {
         return switch (quantity) {
             case CACHE_HITS -> registry.counter(Metric.CACHE.meterName(), "result", "hit");
             case CACHE_MISSES -> registry.counter(Metric.CACHE.meterName(), "result", "miss");
@@ -35,6 +33,6 @@ final class StoreMetrics implements StorageListener {
 
     @Override
     public void count(Quantity quantity, long amount) {
-        Objects.requireNonNull(counters.get(quantity)).increment((double) amount);
+        counter(quantity).increment((double) amount);
     }
 }

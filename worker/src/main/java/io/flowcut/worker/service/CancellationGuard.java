@@ -14,7 +14,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.temporal.api.command.v1.Command;
 import io.temporal.api.enums.v1.CommandType;
 import io.temporal.api.enums.v1.WorkflowTaskFailedCause;
 import io.temporal.api.workflowservice.v1.RespondActivityTaskCanceledRequest;
@@ -23,10 +22,11 @@ import io.temporal.api.workflowservice.v1.RespondActivityTaskFailedRequest;
 import io.temporal.api.workflowservice.v1.RespondWorkflowTaskCompletedRequest;
 import io.temporal.api.workflowservice.v1.RespondWorkflowTaskFailedRequest;
 import io.temporal.api.workflowservice.v1.WorkflowServiceGrpc;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 
 /**
  * Works around a fault of Temporal's in-process server. When a workflow task cancels an activity that ended while the task
@@ -46,7 +46,11 @@ final class CancellationGuard implements ClientInterceptor {
 
     private static final int ALL = 1 << 16;
 
-    private final EndedActivities ended = new EndedActivities();
+    /**
+     * The activities whose end was reported, until a workflow is told of it. It grows by an entry for every activity of a
+     * run, and lives as long as the process works at it.
+     */
+    private final Set<Activity> ended = ConcurrentHashMap.newKeySet();
 
     /** One for the end of an activity, all for a task that cancels; a lock would belong to a thread. */
     private final Semaphore permits = new Semaphore(ALL, true);
@@ -70,6 +74,35 @@ final class CancellationGuard implements ClientInterceptor {
             return Optional.of(cancelled.getTaskToken());
         }
         return Optional.empty();
+    }
+
+    /** The activities that a message asks to cancel. */
+    private static Set<Activity> cancelledBy(Object message) {
+        if (!(message instanceof RespondWorkflowTaskCompletedRequest task)) {
+            return Set.of();
+        }
+        return task.getCommandsList().stream()
+                .filter(command -> command.getCommandType() == CommandType.COMMAND_TYPE_REQUEST_CANCEL_ACTIVITY_TASK)
+                .map(command -> new Activity(
+                        fromRunId(task.getTaskToken()).readUTF(),
+                        command.getRequestCancelActivityTaskCommandAttributes().getScheduledEventId()))
+                .collect(Collectors.toSet());
+    }
+
+    /** @param scheduledEvent number of the event that began it in the run of its workflow */
+    private record Activity(String runId, long scheduledEvent) {
+        static Activity of(ByteString taskToken) {
+            ByteArrayDataInput token = fromRunId(taskToken);
+            return new Activity(token.readUTF(), token.readLong());
+        }
+    }
+
+    /** Tokens of the in-process server begin with namespace and workflow id; the run id follows. */
+    private static ByteArrayDataInput fromRunId(ByteString token) {
+        ByteArrayDataInput in = ByteStreams.newDataInput(token.toByteArray());
+        in.readUTF();
+        in.readUTF();
+        return in;
     }
 
     /** A call with one message, which is begun when the message is known. */
@@ -103,12 +136,14 @@ final class CancellationGuard implements ClientInterceptor {
         @Override
         public void sendMessage(Q message) {
             Optional<ByteString> end = endedActivity(message);
+            Set<Activity> cancelled = cancelledBy(message);
             if (end.isPresent()) {
                 permits.acquireUninterruptibly();
-                begin(message, 1, () -> ended.add(end.get()));
-            } else if (message instanceof RespondWorkflowTaskCompletedRequest task && EndedActivities.cancels(task)) {
+                begin(message, 1, () -> ended.add(Activity.of(end.get())));
+            } else if (message instanceof RespondWorkflowTaskCompletedRequest task && !cancelled.isEmpty()) {
                 permits.acquireUninterruptibly(ALL);
-                if (ended.removeCancelled(task)) {
+                // Each is told of once: the next task of the workflow knows better.
+                if (ended.removeAll(cancelled)) {
                     permits.release(ALL);
                     refuse(task);
                 } else {
@@ -170,63 +205,6 @@ final class CancellationGuard implements ClientInterceptor {
             if (begun) {
                 super.cancel(message, cause);
             }
-        }
-    }
-
-    /**
-     * The activities of Temporal's in-process server whose end was reported, until a workflow is told of it. Thread-safe.
-     *
-     * <p>It grows by an entry of two numbers for every activity of a run, and lives as long as the process works at it.
-     */
-    private static final class EndedActivities {
-        private final Set<Activity> ended = new HashSet<>();
-
-        /**
-         * An activity.
-         *
-         * @param runId of its workflow
-         * @param scheduledEvent number of the event that began it
-         */
-        private record Activity(String runId, long scheduledEvent) {}
-
-        /** Notes that the activity with this token of the in-process server has ended. */
-        synchronized void add(ByteString taskToken) {
-            ByteArrayDataInput token = fromRunId(taskToken);
-            ended.add(new Activity(token.readUTF(), token.readLong()));
-        }
-
-        /**
-         * Whether a workflow task asks an activity to cancel that has ended. Each is told of once: the next task of the
-         * workflow knows better.
-         */
-        synchronized boolean removeCancelled(RespondWorkflowTaskCompletedRequest task) {
-            String runId = fromRunId(task.getTaskToken()).readUTF();
-            boolean found = false;
-            for (Command command : task.getCommandsList()) {
-                if (isCancellation(command)) {
-                    long event = command.getRequestCancelActivityTaskCommandAttributes()
-                            .getScheduledEventId();
-                    found |= ended.remove(new Activity(runId, event));
-                }
-            }
-            return found;
-        }
-
-        /** Whether a workflow task asks any activity to cancel. */
-        static boolean cancels(RespondWorkflowTaskCompletedRequest task) {
-            return task.getCommandsList().stream().anyMatch(EndedActivities::isCancellation);
-        }
-
-        private static boolean isCancellation(Command command) {
-            return command.getCommandType() == CommandType.COMMAND_TYPE_REQUEST_CANCEL_ACTIVITY_TASK;
-        }
-
-        /** Tokens of the in-process server begin with namespace and workflow id; the run id follows. */
-        private static ByteArrayDataInput fromRunId(ByteString token) {
-            ByteArrayDataInput in = ByteStreams.newDataInput(token.toByteArray());
-            in.readUTF();
-            in.readUTF();
-            return in;
         }
     }
 }

@@ -39,12 +39,13 @@ public final class ServiceSetup {
     private static final List<SearchAttributeKey<?>> ATTRIBUTES =
             List.of(WorkflowStatus.DATASET, WorkflowStatus.STAGE, WorkflowStatus.STATE);
 
-    private final WorkflowClient client;
+    private final String namespace;
+    private final WorkflowServiceStubs stubs;
     private final OperatorServiceStubs operator;
 
     public ServiceSetup(WorkflowClient client) {
-        this.client = client;
-        WorkflowServiceStubs stubs = client.getWorkflowServiceStubs();
+        namespace = client.getOptions().getNamespace();
+        stubs = client.getWorkflowServiceStubs();
         operator = OperatorServiceStubs.newServiceStubs(OperatorServiceStubsOptions.newBuilder()
                 .setChannel(stubs.getRawChannel())
                 .setGrpcMetadataProviders(stubs.getOptions().getGrpcMetadataProviders())
@@ -56,7 +57,7 @@ public final class ServiceSetup {
     private List<String> missingSearchAttributes() {
         Map<String, IndexedValueType> known = operator.blockingStub()
                 .listSearchAttributes(ListSearchAttributesRequest.newBuilder()
-                        .setNamespace(namespace())
+                        .setNamespace(namespace)
                         .build())
                 .getCustomAttributesMap();
         return ATTRIBUTES.stream()
@@ -88,7 +89,7 @@ public final class ServiceSetup {
             List<String> missing = missingSearchAttributes();
             if (!missing.isEmpty()) {
                 AddSearchAttributesRequest.Builder request =
-                        AddSearchAttributesRequest.newBuilder().setNamespace(namespace());
+                        AddSearchAttributesRequest.newBuilder().setNamespace(namespace);
                 ATTRIBUTES.stream()
                         .filter(key -> missing.contains(key.getName()))
                         .forEach(key -> request.putSearchAttributes(key.getName(), key.getValueType()));
@@ -102,7 +103,7 @@ public final class ServiceSetup {
                     : "";
             throw new FlowCutException(
                     ErrorType.SERVICE,
-                    "search attributes cannot be registered in the namespace " + namespace() + ": "
+                    "search attributes cannot be registered in the namespace " + namespace + ": "
                             + e.getStatus().getDescription() + hint,
                     e);
         }
@@ -117,10 +118,9 @@ public final class ServiceSetup {
      */
     public List<String> makeCurrent(WorkerDeploymentVersion version) {
         try {
-            client.getWorkflowServiceStubs()
-                    .blockingStub()
+            stubs.blockingStub()
                     .setWorkerDeploymentCurrentVersion(SetWorkerDeploymentCurrentVersionRequest.newBuilder()
-                            .setNamespace(namespace())
+                            .setNamespace(namespace)
                             .setDeploymentName(version.getDeploymentName())
                             .setBuildId(version.getBuildId())
                             .setIdentity("flowcut")
@@ -138,14 +138,13 @@ public final class ServiceSetup {
 
     /** Removes versions without workers and workflows; the service refuses new ones when it has too many. */
     private List<String> removeUnused(String deployment) {
-        WorkflowServiceGrpc.WorkflowServiceBlockingStub service =
-                client.getWorkflowServiceStubs().blockingStub();
+        WorkflowServiceGrpc.WorkflowServiceBlockingStub service = stubs.blockingStub();
         List<String> removed = new ArrayList<>();
-        for (WorkerDeploymentVersionSummary version : service.describeWorkerDeployment(
-                        DescribeWorkerDeploymentRequest.newBuilder()
-                                .setNamespace(namespace())
-                                .setDeploymentName(deployment)
-                                .build())
+        DescribeWorkerDeploymentRequest request = DescribeWorkerDeploymentRequest.newBuilder()
+                .setNamespace(namespace)
+                .setDeploymentName(deployment)
+                .build();
+        for (WorkerDeploymentVersionSummary version : service.describeWorkerDeployment(request)
                 .getWorkerDeploymentInfo()
                 .getVersionSummariesList()) {
             if (version.getStatus() != WorkerDeploymentVersionStatus.WORKER_DEPLOYMENT_VERSION_STATUS_DRAINED) {
@@ -153,7 +152,7 @@ public final class ServiceSetup {
             }
             try {
                 service.deleteWorkerDeploymentVersion(DeleteWorkerDeploymentVersionRequest.newBuilder()
-                        .setNamespace(namespace())
+                        .setNamespace(namespace)
                         .setDeploymentVersion(version.getDeploymentVersion())
                         .setIdentity("flowcut")
                         .build());
@@ -184,20 +183,11 @@ public final class ServiceSetup {
 
     /** The version of this program in its Worker Deployment, as configured; empty when the worker has no versions. */
     public static Optional<WorkerDeploymentVersion> version(WorkerConfig config) {
-        return config.deployment().isBlank()
-                ? Optional.empty()
-                : Optional.of(new WorkerDeploymentVersion(config.deployment(), buildId(config)));
-    }
-
-    private static String buildId(WorkerConfig config) {
-        if (!config.buildId().isBlank()) {
-            return config.buildId();
+        if (config.deployment().isBlank()) {
+            return Optional.empty();
         }
         Versions versions = BuildInfo.versions();
-        return versions.flowcut() + "-" + versions.git();
-    }
-
-    private String namespace() {
-        return client.getOptions().getNamespace();
+        String buildId = config.buildId().isBlank() ? versions.flowcut() + "-" + versions.git() : config.buildId();
+        return Optional.of(new WorkerDeploymentVersion(config.deployment(), buildId));
     }
 }

@@ -89,7 +89,7 @@ public class StandardPipeline implements Pipeline {
 
     /** What trains models and judges them. */
     protected TrainingBackend trainingBackend(Storage storage, ModelsConfig config, Networks networks, Host host) {
-        return new StandardTraining(storage, config, networks, host);
+        return new StandardTraining(storage, config, networks, host, new Engines(config.threads()));
     }
 
     @Override
@@ -102,7 +102,7 @@ public class StandardPipeline implements Pipeline {
                         models.device(),
                         runtime.cache().root());
         Networks networks = Networks.of(runtime, trainable(), storage.files());
-        FrameWorkers workers = FrameWorkers.of(
+        FrameWorkers workers = new FrameWorkers(
                 Runtime.getRuntime().availableProcessors(), config.worker().memoryBytes());
         Function<ClassesConfig, Encoder> encoders = encoders(runtime);
         SharedDecoders decoders = new SharedDecoders(DECODED_FRAMES, SPARE_PIXELS);

@@ -39,8 +39,13 @@ import io.flowcut.workflows.training.Validation;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Training as this program has it: assembled datasets, and the video mask model by DJL's PyTorch engine. */
-final class StandardTraining implements TrainingBackend {
+/**
+ * Training as this program has it: assembled datasets, and the video mask model by DJL's PyTorch engine.
+ *
+ * @param models where weights to start from lie, and how many threads a network may use
+ */
+record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, Host host, Engines engines)
+        implements TrainingBackend {
     /** Segments of a validation at most: enough for a stable metric, and done in about a minute. */
     private static final int VALIDATION_SEGMENTS = 200;
 
@@ -48,21 +53,6 @@ final class StandardTraining implements TrainingBackend {
     private static final double VALIDATION_SCORE = 0.05;
 
     private static final String DEVICE_KEY = "training.device";
-
-    private final Storage storage;
-    private final ModelsConfig models;
-    private final Networks shipped;
-    private final Host host;
-    private final Engines engines;
-
-    /** @param models where weights to start from lie, and how many threads a network may use */
-    StandardTraining(Storage storage, ModelsConfig models, Networks shipped, Host host) {
-        this.shipped = shipped;
-        this.host = host;
-        this.storage = storage;
-        this.models = models;
-        engines = new Engines(models.threads());
-    }
 
     @Override
     public ClipSource clips(String dataset, TrainingConfig config) {

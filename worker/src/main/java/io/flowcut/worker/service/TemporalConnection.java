@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.lang3.StringUtils;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 
 /**
@@ -60,21 +61,18 @@ public final class TemporalConnection {
         }
         ClientConfigProfile.Builder builder = loaded.toBuilder();
         if (address.isPresent()) {
-            builder.setAddress(requireAddress(address.get()));
-        } else if (loaded.getAddress() == null || loaded.getAddress().isBlank()) {
+            if (!address.get().matches("[^\\s:/]+:\\d{1,5}|\\[[0-9a-fA-F:.]+]:\\d{1,5}")) {
+                throw FlowCutException.config(
+                        "--temporal: " + address.get() + " is not an address; expected HOST:PORT");
+            }
+            builder.setAddress(address.get());
+        } else if (StringUtils.isBlank(loaded.getAddress())) {
             builder.setAddress(DEFAULT_ADDRESS);
         }
-        if (loaded.getNamespace() == null || loaded.getNamespace().isBlank()) {
+        if (StringUtils.isBlank(loaded.getNamespace())) {
             builder.setNamespace("default");
         }
         return new TemporalConnection(builder.build(), PayloadKeys.fromEnvironment(environment));
-    }
-
-    private static String requireAddress(String address) {
-        if (!address.matches("[^\\s:/]+:\\d{1,5}|\\[[0-9a-fA-F:.]+]:\\d{1,5}")) {
-            throw FlowCutException.config("--temporal: " + address + " is not an address; expected HOST:PORT");
-        }
-        return address;
     }
 
     /** {@code HOST:PORT} of the service. */
@@ -96,8 +94,10 @@ public final class TemporalConnection {
                     .addGrpcClientInterceptor(namespaceHeader());
         } catch (RuntimeException e) {
             // A certificate or key that cannot be read comes as a bare RuntimeException.
+            Throwable cause = ExceptionUtils.getRootCause(e);
+            String why = cause.getMessage() + (cause instanceof NoSuchFileException ? ": no such file" : "");
             throw FlowCutException.config(
-                    "TLS of the Temporal service at " + address() + " cannot be set up: " + rootMessage(e), e);
+                    "TLS of the Temporal service at " + address() + " cannot be set up: " + why, e);
         }
     }
 
@@ -115,10 +115,5 @@ public final class TemporalConnection {
         WorkflowClientOptions.Builder options = WorkflowClientOptions.newBuilder(profile.toWorkflowClientOptions());
         keys.ifPresent(found -> options.setDataConverter(EncryptingCodec.dataConverter(found)));
         return options;
-    }
-
-    private static String rootMessage(Throwable thrown) {
-        Throwable cause = ExceptionUtils.getRootCause(thrown);
-        return cause.getMessage() + (cause instanceof NoSuchFileException ? ": no such file" : "");
     }
 }

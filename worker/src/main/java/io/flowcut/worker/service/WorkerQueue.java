@@ -2,11 +2,11 @@ package io.flowcut.worker.service;
 
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.error.FlowCutException;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
+import org.apache.commons.lang3.EnumUtils;
+import org.apache.commons.lang3.StringUtils;
 
 /** A shared task queue that a worker may poll. */
 public enum WorkerQueue {
@@ -29,11 +29,6 @@ public enum WorkerQueue {
         return taskQueue;
     }
 
-    /** Name of the queue on the command line. */
-    public String label() {
-        return name().toLowerCase(Locale.ROOT);
-    }
-
     /**
      * Reads a list such as {@code cpu,gpu}.
      *
@@ -42,12 +37,12 @@ public enum WorkerQueue {
     public static Set<WorkerQueue> parse(String list) {
         Set<WorkerQueue> queues = EnumSet.noneOf(WorkerQueue.class);
         for (String name : list.split(",", -1)) {
-            queues.add(Arrays.stream(values())
-                    .filter(queue -> queue.label().equals(name.strip().toLowerCase(Locale.ROOT)))
-                    .findFirst()
-                    .orElseThrow(() -> FlowCutException.config("--queues: " + name.strip()
-                            + " is not allowed; allowed: "
-                            + Arrays.stream(values()).map(WorkerQueue::label).collect(Collectors.joining(", ")))));
+            WorkerQueue queue = EnumUtils.getEnumIgnoreCase(WorkerQueue.class, name.strip());
+            if (queue == null) {
+                String allowed = StringUtils.join(values(), ", ").toLowerCase(Locale.ROOT);
+                throw FlowCutException.config("--queues: " + name.strip() + " is not allowed; allowed: " + allowed);
+            }
+            queues.add(queue);
         }
         return queues;
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.testing.S3Server;
-import io.flowcut.mlflow.ArtifactUploader;
+import io.flowcut.mlflow.NoUploader;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
@@ -72,7 +72,7 @@ class MlflowOnS3Test {
                     Integer.toString(PART),
                     "MLFLOW_MULTIPART_UPLOAD_CHUNK_SIZE",
                     Integer.toString(PART));
-            Tracking tracking = new Tracking(environment, ArtifactUploader.none());
+            Tracking tracking = new Tracking(environment, new NoUploader());
             assertThat(tracking.push(outbox, () -> {}).trouble()).isEmpty();
             tracking.download(tracking.findModel("models:/m@champion"), folder.resolve("copy"));
             assertThat(folder.resolve("copy/state.bin")).hasBinaryContent(content);

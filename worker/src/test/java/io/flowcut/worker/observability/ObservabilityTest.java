@@ -54,7 +54,7 @@ class ObservabilityTest {
     }
 
     private static Observability start() throws IOException {
-        return Observability.start(
+        return new Observability(
                 new MetricsConfig(freePort(), "127.0.0.1"), Map.of(), Duration.ofMillis(100), Duration.ofMillis(50));
     }
 

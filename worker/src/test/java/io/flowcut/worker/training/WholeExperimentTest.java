@@ -9,7 +9,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.FakeTraining;
 import io.flowcut.activities.testing.TestData;
-import io.flowcut.mlflow.ArtifactUploader;
+import io.flowcut.mlflow.NoUploader;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
@@ -201,7 +201,7 @@ class WholeExperimentTest {
             outbox.append(key, new ArtifactLogged(file.toString(), "model/" + name));
         }
         outbox.append(key, new ModelRegistered("old", "model", "", "val/AP50", Optional.of(value), "d", Map.of()));
-        assertThat(new Tracking(environment(), ArtifactUploader.none())
+        assertThat(new Tracking(environment(), new NoUploader())
                         .push(outbox, () -> {})
                         .trouble())
                 .isEmpty();

@@ -32,7 +32,7 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     private final ActivityExecutionContext context;
     private final ScheduledFuture<?> repeats;
     private Object lastDetails;
-    private volatile long lastNanos = System.nanoTime();
+    private long lastNanos = System.nanoTime();
 
     public ActivityHeartbeat(ActivityExecutionContext context) {
         this.context = context;
@@ -41,26 +41,17 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
                 this::repeat, REPEAT.toMillis(), REPEAT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void repeat() {
+    /** One at a time with the reports, or an older one might be the last that the service hears of. */
+    private synchronized void repeat() {
         if (System.nanoTime() - lastNanos > PATIENCE.toNanos()) {
             return;
         }
         try {
-            repeatLast();
+            context.heartbeat(lastDetails);
         } catch (RuntimeException e) {
             // The step learns it from its own next report.
             log.debug("a repeated heartbeat was refused: {}", e.toString());
         }
-    }
-
-    /** One at a time with the reports, or an older one might be the last that the service hears of. */
-    private synchronized void repeatLast() {
-        context.heartbeat(lastDetails);
-    }
-
-    private synchronized void send(Object details) {
-        lastDetails = details;
-        context.heartbeat(details);
     }
 
     @Override
@@ -93,10 +84,11 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
      * @param details can be written as JSON
      * @throws StepStoppedException when the step shall end here
      */
-    public void report(Object details) {
+    public synchronized void report(Object details) {
         lastNanos = System.nanoTime();
+        lastDetails = details;
         try {
-            send(details);
+            context.heartbeat(details);
         } catch (ActivityCanceledException e) {
             throw new StepStoppedException(StepStoppedException.Reason.CANCELLED, e);
         } catch (ActivityWorkerShutdownException e) {

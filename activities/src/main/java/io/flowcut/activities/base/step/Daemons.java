@@ -1,16 +1,14 @@
 package io.flowcut.activities.base.step;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.util.concurrent.ThreadFactory;
 
 /** Threads that do not keep the process alive. */
 public final class Daemons {
     private Daemons() {}
 
+    /** @param name of the threads, in which {@code %d} counts them */
     public static ThreadFactory named(String name) {
-        return work -> {
-            Thread thread = new Thread(work, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build();
     }
 }

@@ -7,7 +7,6 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.apache.commons.lang3.function.FailableConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,14 +31,8 @@ import org.slf4j.LoggerFactory;
  * come out in the order of the frames, and each frame is computed for itself, so that results do not depend on the number of
  * threads. What ends early leaves nothing: a chunk is computed as a whole or not at all.
  */
-public final class FrameRunner {
+public record FrameRunner(FrameWorkers workers) {
     private static final Logger log = LoggerFactory.getLogger(FrameRunner.class);
-
-    private final FrameWorkers workers;
-
-    public FrameRunner(FrameWorkers workers) {
-        this.workers = workers;
-    }
 
     /**
      * Runs the step.
@@ -119,13 +113,7 @@ public final class FrameRunner {
     public <I> void runParts(FrameStep<I> step, int parts, int attempt, Consumer<byte[]> records, Runnable alive) {
         try (Chunk<I> chunk = new Chunk<>(step, new FrameRange(0, parts), attempt)) {
             chunk.handTo(records::accept, written -> alive.run());
-        } catch (IOException e) {
-            throw new IllegalStateException("nothing is written here", e);
         }
-    }
-
-    private interface Sink {
-        void accept(byte[] record) throws IOException;
     }
 
     private static FlowCutException outOfMemory(StepKey key, FrameRange frames, OutOfMemoryError e) {
@@ -168,7 +156,7 @@ public final class FrameRunner {
         }
 
         /** @param progress told how many frames are written */
-        void handTo(Sink records, IntConsumer progress) throws IOException {
+        <E extends Exception> void handTo(FailableConsumer<byte[], E> records, IntConsumer progress) throws E {
             for (int written = 0; written < frames.size(); ) {
                 int soFar = written;
                 readAhead(() -> report(progress, soFar));

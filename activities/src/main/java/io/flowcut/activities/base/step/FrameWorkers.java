@@ -5,10 +5,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.PriorityBlockingQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -46,20 +44,14 @@ public final class FrameWorkers implements AutoCloseable {
      * by side may not do.
      *
      * @param threads at least 1
-     * @param bytes memory for frames in work, at least 1
+     * @param limit bytes of memory for frames in work, at least 1
      */
-    public static FrameWorkers of(int threads, long bytes) {
+    public FrameWorkers(int threads, long limit) {
         NativeLibraries.load();
-        return new FrameWorkers(threads, bytes);
-    }
-
-    private FrameWorkers(int threads, long limit) {
         this.threads = threads;
         this.limit = limit;
-        AtomicInteger number = new AtomicInteger();
-        ThreadFactory named =
-                task -> Daemons.named("frames-" + number.incrementAndGet()).newThread(task);
-        executor = new ThreadPoolExecutor(threads, threads, 0, TimeUnit.SECONDS, new PriorityBlockingQueue<>(), named);
+        executor = new ThreadPoolExecutor(
+                threads, threads, 0, TimeUnit.SECONDS, new PriorityBlockingQueue<>(), Daemons.named("frames-%d"));
     }
 
     /** Frames that are computed at a time. */

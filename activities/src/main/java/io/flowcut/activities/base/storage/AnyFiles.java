@@ -1,7 +1,6 @@
 package io.flowcut.activities.base.storage;
 
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.Collection;
@@ -46,12 +45,8 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     public void check(Location folder) {
         if (folder.path().isEmpty()) {
             connection().check(folder);
-            return;
-        }
-        try {
-            Files.createDirectories(folder.path().get());
-        } catch (IOException e) {
-            throw DiskFiles.failure(folder, e);
+        } else {
+            DiskFiles.at(folder, () -> Files.createDirectories(folder.path().orElseThrow()));
         }
     }
 

@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.apache.commons.lang3.function.FailableRunnable;
 import org.jspecify.annotations.Nullable;
 
 /** Files on local and mounted disks. A file is written beside its place, under a name that is shown to nobody, and renamed. */
@@ -112,7 +113,7 @@ public final class DiskFiles implements FileSystem {
     @Override
     public void walk(Location folder, Consumer<Entry> found) {
         Instant oldest = Instant.now().minus(STALE);
-        visit(folder, new Visitor() {
+        Visitor finder = new Visitor() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 if (!isDraft(file)) {
@@ -122,7 +123,8 @@ public final class DiskFiles implements FileSystem {
                 }
                 return FileVisitResult.CONTINUE;
             }
-        });
+        };
+        at(folder, () -> Files.walkFileTree(path(folder), finder));
     }
 
     /** Files may vanish while they are visited. */
@@ -133,14 +135,6 @@ public final class DiskFiles implements FileSystem {
                 return FileVisitResult.CONTINUE;
             }
             throw e;
-        }
-    }
-
-    private static void visit(Location folder, Visitor visitor) {
-        try {
-            Files.walkFileTree(path(folder), visitor);
-        } catch (IOException e) {
-            throw failure(folder, e);
         }
     }
 
@@ -193,27 +187,23 @@ public final class DiskFiles implements FileSystem {
 
         @Override
         public void commit() {
-            try {
+            at(Location.of(target), () -> {
                 stream.flush();
                 if (durable) {
                     channel.force(true);
                 }
                 channel.close();
                 rename(draft, target);
-            } catch (IOException e) {
-                throw failure(Location.of(target), e);
-            }
+            });
         }
 
         /** What is left in the buffer is not written, which would fail again on a full disk. */
         @Override
         public void close() {
-            try {
+            at(Location.of(target), () -> {
                 channel.close();
                 Files.deleteIfExists(draft);
-            } catch (IOException e) {
-                throw failure(Location.of(target), e);
-            }
+            });
         }
     }
 
@@ -257,18 +247,12 @@ public final class DiskFiles implements FileSystem {
 
     @Override
     public void delete(Collection<Location> files) {
-        for (Location file : files) {
-            try {
-                Files.deleteIfExists(path(file));
-            } catch (IOException e) {
-                throw failure(file, e);
-            }
-        }
+        files.forEach(file -> at(file, () -> Files.deleteIfExists(path(file))));
     }
 
     @Override
     public void deleteAll(Location folder) {
-        visit(folder, new Visitor() {
+        Visitor remover = new Visitor() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 Files.deleteIfExists(file);
@@ -280,7 +264,8 @@ public final class DiskFiles implements FileSystem {
                 Files.deleteIfExists(left);
                 return FileVisitResult.CONTINUE;
             }
-        });
+        };
+        at(folder, () -> Files.walkFileTree(path(folder), remover));
     }
 
     @Override
@@ -294,6 +279,15 @@ public final class DiskFiles implements FileSystem {
             }
         } catch (IOException | DirectoryIteratorException e) {
             throw failure(folder, e);
+        }
+    }
+
+    /** Does something with a place, which the message of its failure names. */
+    static void at(Location place, FailableRunnable<IOException> work) {
+        try {
+            work.run();
+        } catch (IOException e) {
+            throw failure(place, e);
         }
     }
 

@@ -97,15 +97,7 @@ public final class JsonLines implements AutoCloseable {
         return all;
     }
 
-    public static final class Reader<T> implements Iterator<T>, AutoCloseable {
-        private final String name;
-        private final MappingIterator<T> objects;
-
-        private Reader(String name, MappingIterator<T> objects) {
-            this.name = name;
-            this.objects = objects;
-        }
-
+    public record Reader<T>(String name, MappingIterator<T> objects) implements Iterator<T>, AutoCloseable {
         @Override
         public boolean hasNext() {
             try {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,8 +122,7 @@ public final class Location {
     public Optional<Location> below(String name) {
         if (path == null) {
             // Keys are taken literally, so what leads up on a disk leads nowhere.
-            boolean plain =
-                    List.of(name.split("/", -1)).stream().noneMatch(part -> part.equals("..") || part.equals("."));
+            boolean plain = Stream.of(name.split("/", -1)).noneMatch(part -> part.equals("..") || part.equals("."));
             return plain ? Optional.of(of(resolve(name).toString())) : Optional.empty();
         }
         Path folder = path.toAbsolutePath().normalize();
@@ -144,7 +144,7 @@ public final class Location {
         List<String> names = new ArrayList<>();
         if (path == null) {
             names.add(bucket);
-            List.of(key.split("/")).stream().filter(name -> !name.isEmpty()).forEach(names::add);
+            Stream.of(key.split("/")).filter(name -> !name.isEmpty()).forEach(names::add);
         } else {
             path.toAbsolutePath().normalize().forEach(name -> names.add(name.toString()));
         }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,19 +38,12 @@ final class Parallel {
             }
             throw new IllegalStateException(e.getCause());
         } finally {
-            stop(pool);
-        }
-    }
-
-    /** A call that is still under way could overtake those of the next attempt. */
-    private static void stop(ExecutorService pool) {
-        pool.shutdownNow();
-        try {
-            if (!pool.awaitTermination(1, TimeUnit.MINUTES)) {
+            pool.shutdownNow();
+            // A call that is still under way could overtake those of the next attempt.
+            if (!MoreExecutors.shutdownAndAwaitTermination(pool, 1, TimeUnit.MINUTES)
+                    && !Thread.currentThread().isInterrupted()) {
                 LOG.warn("calls to the storage are still under way after a failure");
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.flowcut.activities.base.storage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -40,26 +41,20 @@ final class S3Parts {
      */
     record Part(String upload, int number, long from, long size) {}
 
-    @FunctionalInterface
-    interface Sender {
-        /** Returns the part's ETag. */
-        String send(Part part);
-    }
-
     /**
      * Makes the object.
      *
+     * @param sender returns the ETag of the part
      * @throws SdkException when S3 cannot be reached or refuses
      */
-    void make(String mediaType, long size, Sender sender) {
-        int failures = 0;
-        while (true) {
+    void make(String mediaType, long size, Function<Part, String> sender) {
+        for (int failures = 1; ; failures++) {
             try {
                 attempt(mediaType, size, sender);
                 return;
             } catch (S3Exception e) {
                 // The answer to the last call was lost, and its repetition finds no parts; or somebody tidied up.
-                if (!isGone(e) || !connection.pause(++failures)) {
+                if (!isGone(e) || !connection.pause(failures)) {
                     throw e;
                 }
             }
@@ -71,7 +66,7 @@ final class S3Parts {
                 && "NoSuchUpload".equals(e.awsErrorDetails().errorCode());
     }
 
-    private void attempt(String mediaType, long size, Sender sender) {
+    private void attempt(String mediaType, long size, Function<Part, String> sender) {
         String upload = client.createMultipartUpload(
                         request -> request.bucket(file.bucket()).key(file.key()).contentType(mediaType))
                 .uploadId();
@@ -80,7 +75,7 @@ final class S3Parts {
             long step = connection.sizes().partOf(size);
             for (long from = 0; from < size; from += step) {
                 Part part = new Part(upload, parts.size() + 1, from, Math.min(step, size - from));
-                String etag = sender.send(part);
+                String etag = sender.apply(part);
                 parts.add(CompletedPart.builder()
                         .partNumber(part.number())
                         .eTag(etag)

@@ -15,6 +15,8 @@ import java.util.Locale;
 import java.util.UUID;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
@@ -49,11 +51,7 @@ final class S3Upload implements FileSystem.Draft {
         out = new BufferedOutputStream(Channels.newOutputStream(content), 1 << 16) {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
-                try {
-                    super.write(bytes, offset, length);
-                } catch (IOException e) {
-                    throw DiskFiles.failure(S3Upload.this.folder, e);
-                }
+                DiskFiles.at(S3Upload.this.folder, () -> super.write(bytes, offset, length));
             }
 
             @Override
@@ -70,49 +68,46 @@ final class S3Upload implements FileSystem.Draft {
 
     @Override
     public void commit() {
-        long size;
         try {
             out.flush();
-            size = content.size();
-        } catch (IOException e) {
-            throw DiskFiles.failure(folder, e);
-        }
-        try {
+            long size = content.size();
             if (size <= connection.sizes().oneCall()) {
                 sendWhole(size);
             } else {
                 new S3Parts(connection, file).make(mediaType(), size, this::send);
             }
+        } catch (IOException e) {
+            throw DiskFiles.failure(folder, e);
         } catch (SdkException e) {
             throw S3Connection.failure(file, e);
         }
     }
 
     private void sendWhole(long size) {
-        connection
-                .client()
-                .putObject(
-                        request -> request.bucket(file.bucket())
-                                .key(file.key())
-                                .contentType(mediaType())
-                                .contentMD5(md5(0, size))
-                                .overrideConfiguration(S3Connection.timeFor(size)),
-                        body(0, size));
+        PutObjectRequest request = PutObjectRequest.builder()
+                .bucket(file.bucket())
+                .key(file.key())
+                .contentType(mediaType())
+                .contentMD5(md5(0, size))
+                .overrideConfiguration(S3Connection.timeFor(size))
+                .build();
+        connection.client().putObject(request, body(0, size));
         connection.listener().count(Quantity.BYTES_UPLOADED, size);
     }
 
     /** Sends a part; returns its ETag. */
     private String send(S3Parts.Part part) {
+        UploadPartRequest request = UploadPartRequest.builder()
+                .bucket(file.bucket())
+                .key(file.key())
+                .uploadId(part.upload())
+                .partNumber(part.number())
+                .contentMD5(md5(part.from(), part.size()))
+                .overrideConfiguration(S3Connection.timeFor(part.size()))
+                .build();
         String etag = connection
                 .client()
-                .uploadPart(
-                        request -> request.bucket(file.bucket())
-                                .key(file.key())
-                                .uploadId(part.upload())
-                                .partNumber(part.number())
-                                .contentMD5(md5(part.from(), part.size()))
-                                .overrideConfiguration(S3Connection.timeFor(part.size())),
-                        body(part.from(), part.size()))
+                .uploadPart(request, body(part.from(), part.size()))
                 .eTag();
         connection.listener().count(Quantity.BYTES_UPLOADED, part.size());
         return etag;
@@ -162,11 +157,7 @@ final class S3Upload implements FileSystem.Draft {
 
     @Override
     public void close() {
-        try {
-            content.close();
-        } catch (IOException e) {
-            throw DiskFiles.failure(folder, e);
-        }
+        DiskFiles.at(folder, content::close);
     }
 
     /** The media type that browsers go by. */

@@ -91,11 +91,15 @@ public final class Scratch implements RecordStore {
         return id;
     }
 
+    /** Counts as a use of the file. */
     @Override
     public boolean has(String key) {
         Path file = file(key);
+        Instant now = Instant.now();
         try {
-            use(file);
+            if (Files.getLastModifiedTime(file).toInstant().isBefore(now.minus(NOTED))) {
+                Files.setLastModifiedTime(file, FileTime.from(now));
+            }
             return true;
         } catch (NoSuchFileException e) {
             return false;
@@ -106,23 +110,12 @@ public final class Scratch implements RecordStore {
 
     @Override
     public Optional<InputStream> open(String key) {
-        Optional<InputStream> content = disk.open(Location.of(file(key)));
-        has(key);
-        return content;
+        return has(key) ? disk.open(Location.of(file(key))) : Optional.empty();
     }
 
     /** All bytes of a small file. */
     public Optional<byte[]> read(String key) {
-        Optional<byte[]> content = disk.read(Location.of(file(key)));
-        has(key);
-        return content;
-    }
-
-    private static void use(Path file) throws IOException {
-        Instant now = Instant.now();
-        if (Files.getLastModifiedTime(file).toInstant().isBefore(now.minus(NOTED))) {
-            Files.setLastModifiedTime(file, FileTime.from(now));
-        }
+        return has(key) ? disk.read(Location.of(file(key))) : Optional.empty();
     }
 
     @Override

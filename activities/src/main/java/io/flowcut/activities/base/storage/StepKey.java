@@ -9,35 +9,21 @@ import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Names the output of a step before it is computed: SHA-256 over the step, its version, the digests of what it reads
  * and the configuration that it reads, written as JSON with sorted names. Equal keys mean equal outputs, so only what
  * changes the output may go in. Immutable.
  */
-public final class StepKey {
+public record StepKey(String step, int version, List<String> inputs, List<Map<String, Object>> config) {
     private static final JsonMapper CANONICAL = JsonMapper.builder()
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .build();
 
-    private final String step;
-    private final int version;
-    private final List<String> inputs;
-    private final List<Map<String, Object>> config;
-
-    private StepKey(String step, int version, List<String> inputs, List<Map<String, Object>> config) {
-        this.step = step;
-        this.version = version;
-        this.inputs = inputs;
-        this.config = config;
-    }
-
     /**
      * A key without inputs.
      *
-     * @param step name of the step
      * @param version to be raised when the step's output changes for the same input
      */
     public static StepKey of(String step, int version) {
@@ -71,17 +57,9 @@ public final class StepKey {
         return List.copyOf(longer);
     }
 
-    public String step() {
-        return step;
-    }
-
     /** 64 hexadecimal digits. */
     public String hex() {
-        Map<String, Object> content = new TreeMap<>();
-        content.put("step", step);
-        content.put("version", version);
-        content.put("inputs", inputs);
-        content.put("config", config);
+        Map<String, Object> content = Map.of("step", step, "version", version, "inputs", inputs, "config", config);
         try {
             return Sha256.of(CANONICAL.writeValueAsString(content));
         } catch (JsonProcessingException e) {

@@ -11,12 +11,12 @@ import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.training.RoundResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
+import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -48,14 +48,10 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
         files.put(EXAMPLE, example(clip));
         if (network.onDinov2()) {
             files.put(REQUIREMENTS, lines(String.join("\n", PACKAGES)));
-            files.put(
-                    VIRTUALENV,
-                    lines("python: '" + PYTHON + "'\nbuild_dependencies: [pip]\ndependencies: [-r " + REQUIREMENTS
-                            + "]"));
-            files.put(
-                    CONDA,
-                    lines("name: flowcut\nchannels: [conda-forge]\ndependencies: [python=" + PYTHON + ", pip, {pip: ["
-                            + String.join(", ", PACKAGES) + "]}]"));
+            String virtualenv = "python: '%s'\nbuild_dependencies: [pip]\ndependencies: [-r %s]";
+            files.put(VIRTUALENV, lines(virtualenv.formatted(PYTHON, REQUIREMENTS)));
+            String conda = "name: flowcut\nchannels: [conda-forge]\ndependencies: [python=%s, pip, {pip: [%s]}]";
+            files.put(CONDA, lines(conda.formatted(PYTHON, String.join(", ", PACKAGES))));
         }
         files.put(FILE, lines(mlModel().toPrettyString()));
         return files;
@@ -73,12 +69,8 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
                 .put("description", ModelDescription.FILE)
                 .put("weights", ModelDescription.WEIGHTS)
                 .put("step", round.model().step());
-        model.put(
-                "utc_time_created",
-                LocalDateTime.ofInstant(Instant.ofEpochMilli(round.endedMillis()), ZoneOffset.UTC)
-                        .truncatedTo(ChronoUnit.SECONDS)
-                        .toString()
-                        .replace('T', ' '));
+        DateTimeFormatter time = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+        model.put("utc_time_created", time.withZone(ZoneOffset.UTC).format(Instant.ofEpochMilli(round.endedMillis())));
         ArrayNode inputs = Json.COMPACT.createArrayNode();
         ArrayNode outputs = Json.COMPACT.createArrayNode();
         if (network.onDinov2()) {
@@ -132,18 +124,15 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
 
     /** Content of the example: the first frame of a clip, (1, H, W, 3). */
     private static byte[] example(TrainingClip clip) {
-        ArrayNode example = Json.COMPACT.createArrayNode();
-        ArrayNode rows = example.addArray();
+        int[][][] frame = new int[clip.height()][clip.width()][3];
         int at = 0;
-        for (int y = 0; y < clip.height(); y++) {
-            ArrayNode row = rows.addArray();
-            for (int x = 0; x < clip.width(); x++) {
-                ArrayNode pixel = row.addArray();
+        for (int[][] row : frame) {
+            for (int[] pixel : row) {
                 for (int c = 0; c < 3; c++) {
-                    pixel.add(clip.pictures().rgb()[at++] & 0xFF);
+                    pixel[c] = clip.pictures().rgb()[at++] & 0xFF;
                 }
             }
         }
-        return Json.bytes(example);
+        return Json.bytes(new int[][][][] {frame});
     }
 }

@@ -55,7 +55,11 @@ public final class OutputOutbox implements AutoCloseable {
                 .orElseGet(() -> new Outbox(local(), this::fetch));
         if (copy.isPresent()) {
             try {
-                load();
+                for (Location file : filesIn(output.resolve(OutputNames.TRACKING))) {
+                    Path local = local().resolve(file.name());
+                    files.copy(file, Location.of(local));
+                    saved.put(file.name(), digest(local));
+                }
             } catch (FlowCutException e) {
                 close();
                 throw e;
@@ -65,14 +69,6 @@ public final class OutputOutbox implements AutoCloseable {
 
     private Path local() {
         return copy.orElseThrow().path().resolve("outbox");
-    }
-
-    private void load() {
-        for (Location file : filesIn(output.resolve(OutputNames.TRACKING))) {
-            Path local = local().resolve(file.name());
-            files.copy(file, Location.of(local));
-            saved.put(file.name(), digest(local));
-        }
     }
 
     /** Events come before the marks that say how many of them were sent, so that no mark is ahead of its events. */
@@ -151,7 +147,7 @@ public final class OutputOutbox implements AutoCloseable {
      *
      * @throws FlowCutException of type Storage when it cannot be written
      */
-    public void save() {
+    private void save() {
         if (copy.isEmpty()) {
             return;
         }
@@ -162,6 +158,12 @@ public final class OutputOutbox implements AutoCloseable {
                 saved.put(file.name(), digest);
             }
         }
+    }
+
+    /** Saves what was appended, and pushes it where a server is named. */
+    public Pushed send(Tracking tracking, Runnable alive) {
+        save();
+        return tracking.hasServer() ? push(tracking, alive) : Pushed.NOTHING;
     }
 
     /** Sends what waits as {@link Tracking#push} does, and saves how much of it the server has. */

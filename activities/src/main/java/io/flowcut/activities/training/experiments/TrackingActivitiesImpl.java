@@ -9,13 +9,7 @@ import io.temporal.activity.Activity;
 import io.temporal.activity.ActivityInfo;
 
 /** Telling MLflow of a training, as a Temporal activity. */
-public final class TrackingActivitiesImpl implements TrackingActivities {
-    private final TrainingTracker tracker;
-
-    public TrackingActivitiesImpl(TrainingTracker tracker) {
-        this.tracker = tracker;
-    }
-
+public record TrackingActivitiesImpl(TrainingTracker tracker) implements TrackingActivities {
     @Override
     public Tracked bringUpToDate(TrackingRequest request) {
         ActivityInfo info = Activity.getExecutionContext().getInfo();

@@ -23,6 +23,7 @@ import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.training.TrainingRequest.TrainingState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,8 +53,8 @@ public record TrainingTracker(
             return new Tracked(Optional.empty(), Optional.empty());
         }
         TrainingRequest training = request.training();
-        String columns =
-                datasets.columns(training.resumeFrom().orElseThrow().first().uri());
+        TrainingState state = training.resumeFrom().orElseThrow();
+        String columns = datasets.columns(state.first().uri());
         TrainingEvents events = new TrainingEvents(request, workflow, target, store, columns);
         Location output = Location.of(training.output());
         try (WorkFolder work = new WorkFolder();
@@ -63,17 +64,9 @@ public record TrainingTracker(
             if (finished) {
                 appendModel(outbox, events, training, alive);
             } else {
-                appendSamples(
-                        outbox,
-                        events,
-                        work.path(),
-                        training.resumeFrom().orElseThrow().round());
+                appendSamples(outbox, events, work.path(), state.round());
             }
-            outbox.save();
-            if (!tracking.hasServer()) {
-                return new Tracked(Optional.empty(), Optional.empty());
-            }
-            Pushed pushed = outbox.push(tracking, alive);
+            Pushed pushed = outbox.send(tracking, alive);
             return new Tracked(
                     Optional.ofNullable(pushed.pages().get(events.key())),
                     pushed.warning(trouble -> later(trouble, output, finished)));

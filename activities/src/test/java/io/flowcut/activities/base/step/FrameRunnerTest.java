@@ -47,7 +47,7 @@ class FrameRunnerTest {
     Path root;
 
     @AutoClose
-    private final FrameWorkers oneThread = FrameWorkers.of(1, Long.MAX_VALUE);
+    private final FrameWorkers oneThread = new FrameWorkers(1, Long.MAX_VALUE);
 
     /** Reads and computes frames as the test says, and counts. */
     private static final class Step implements FrameStep<Integer> {
@@ -181,7 +181,7 @@ class FrameRunnerTest {
                 Thread.onSpinWait();
             }
         };
-        try (FrameWorkers workers = FrameWorkers.of(threads, 1000)) {
+        try (FrameWorkers workers = new FrameWorkers(threads, 1000)) {
             assertOutput(run(step, workers));
             assertTidy(step, workers);
         }
@@ -203,7 +203,7 @@ class FrameRunnerTest {
                 await(two);
             }
         };
-        try (FrameWorkers workers = FrameWorkers.of(2, 1000)) {
+        try (FrameWorkers workers = new FrameWorkers(2, 1000)) {
             assertOutput(run(step, workers));
             assertTidy(step, workers);
         }
@@ -217,7 +217,7 @@ class FrameRunnerTest {
         CountDownLatch ahead = new CountDownLatch(2);
         step.onRead = frame -> ahead.countDown();
         step.onCompute = frame -> await(ahead);
-        try (FrameWorkers workers = FrameWorkers.of(3, 1000)) {
+        try (FrameWorkers workers = new FrameWorkers(3, 1000)) {
             assertOutput(run(step, workers));
             assertTidy(step, workers);
         }
@@ -244,7 +244,7 @@ class FrameRunnerTest {
     void laterStepsComeFirst() throws Exception {
         ExecutorService callers = Executors.newFixedThreadPool(3);
         List<Integer> order = Collections.synchronizedList(new ArrayList<>());
-        try (FrameWorkers workers = FrameWorkers.of(1, 10_000)) {
+        try (FrameWorkers workers = new FrameWorkers(1, 10_000)) {
             CountDownLatch busy = new CountDownLatch(1);
             CountDownLatch release = new CountDownLatch(1);
             Step first = new Step();
@@ -289,7 +289,7 @@ class FrameRunnerTest {
             };
             step.onRead = whileReading ? fail : step.onRead;
             step.onCompute = whileReading ? step.onCompute : fail;
-            try (FrameWorkers workers = FrameWorkers.of(2, 1000)) {
+            try (FrameWorkers workers = new FrameWorkers(2, 1000)) {
                 assertThatThrownBy(() -> run(step, workers)).hasMessage("video: frame " + at);
                 assertTidy(step, workers);
             }
@@ -307,7 +307,7 @@ class FrameRunnerTest {
                 throw new OutOfMemoryError("Java heap space");
             }
         };
-        try (FrameWorkers workers = FrameWorkers.of(2, 1000)) {
+        try (FrameWorkers workers = new FrameWorkers(2, 1000)) {
             assertThatThrownBy(() -> run(greedy, workers))
                     .isInstanceOf(FlowCutException.class)
                     .hasMessage("step flow, frames 20 to 32: out of memory: Java heap space")
@@ -331,7 +331,7 @@ class FrameRunnerTest {
                 throw new StepStoppedException(reason, "stop");
             }
         });
-        try (FrameWorkers workers = FrameWorkers.of(2, 1000)) {
+        try (FrameWorkers workers = new FrameWorkers(2, 1000)) {
             if (reason == StepStoppedException.Reason.DRAINING) {
                 assertOutput(run(root, step, workers, stopping));
             } else {
@@ -346,7 +346,7 @@ class FrameRunnerTest {
     @Test
     void anInterruptEndsTheWaitForAFrameAndForMemory() throws Exception {
         ExecutorService callers = Executors.newFixedThreadPool(2);
-        try (FrameWorkers workers = FrameWorkers.of(2, 3 * FRAME_BYTES)) {
+        try (FrameWorkers workers = new FrameWorkers(2, 3 * FRAME_BYTES)) {
             CountDownLatch computing = new CountDownLatch(2);
             CountDownLatch release = new CountDownLatch(1);
             Step slow = new Step();
@@ -393,7 +393,7 @@ class FrameRunnerTest {
     @ValueSource(ints = {1, FRAME_BYTES, 2 * FRAME_BYTES + 50, 100 * FRAME_BYTES})
     void chunksTogetherStayBelowTheLimit(int limit) throws Exception {
         ExecutorService callers = Executors.newFixedThreadPool(4);
-        try (FrameWorkers workers = FrameWorkers.of(3, limit)) {
+        try (FrameWorkers workers = new FrameWorkers(3, limit)) {
             List<Future<StepStats>> results = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 Path folder = root.resolve("chunk" + i);
@@ -470,7 +470,7 @@ class FrameRunnerTest {
     @Test
     @Tag("slow")
     void partsThatWaitForMemoryGiveSignsOfLife() {
-        try (FrameWorkers workers = FrameWorkers.of(1, FRAME_BYTES)) {
+        try (FrameWorkers workers = new FrameWorkers(1, FRAME_BYTES)) {
             AtomicBoolean taken = new AtomicBoolean(workers.tryAcquire(FRAME_BYTES));
             assertThat(taken).isTrue();
             List<byte[]> records = new ArrayList<>();

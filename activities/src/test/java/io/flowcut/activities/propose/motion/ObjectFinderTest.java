@@ -43,7 +43,7 @@ class ObjectFinderTest {
     private final FakeProgress progress = new FakeProgress(1);
 
     @AutoClose
-    private final FrameWorkers workers = FrameWorkers.of(1, Long.MAX_VALUE);
+    private final FrameWorkers workers = new FrameWorkers(1, Long.MAX_VALUE);
 
     @BeforeEach
     void openStore() {
