@@ -5,6 +5,7 @@ import io.temporal.activity.ActivityCancellationType;
 import io.temporal.activity.ActivityOptions;
 import io.temporal.workflow.Workflow;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 
 /**
  * Activities as a workflow calls them. Every call says what it does, and Temporal's UI shows that beside the activity's type.
@@ -26,9 +27,13 @@ public record ActivityStubs<T>(Class<T> type, ActivityOptions options) {
                         .build());
     }
 
-    /** The same for any worker of the CPU queue. */
-    public static <T> ActivityStubs<T> onCpu(Class<T> type, Duration heartbeat) {
-        return on(TaskQueues.CPU, type, heartbeat, Duration.ofHours(12));
+    /** The same with the time that every step of labelling may take. */
+    public static <T> ActivityStubs<T> on(String queue, Class<T> type, Duration heartbeat) {
+        return on(queue, type, heartbeat, Duration.ofHours(12));
+    }
+
+    public ActivityStubs<T> with(UnaryOperator<ActivityOptions.Builder> change) {
+        return new ActivityStubs<>(type, change.apply(options.toBuilder()).build());
     }
 
     /** @param summary one short line of Markdown; what users wrote goes through {@link Markdown#code} */

@@ -41,7 +41,6 @@ public final class WorkflowStatus {
      * @param done units finished, of {@code total}; the time left follows from them
      * @param total 0 while not known
      * @param unit what is counted, in the singular
-     * @param facts further lines
      */
     public record Details(String title, long done, long total, String unit, List<String> facts) {}
 

@@ -50,8 +50,7 @@ record AnnotatedFrame(
             double down = sized ? (double) size.height() / image.height() : 1;
             if (!image.normalised() && Math.abs(across / down - 1) > ASPECT_ERROR) {
                 throw FlowCutException.badInput(
-                        file.toString(),
-                        size + " pixels, but its labels are for " + image.width() + "x" + image.height());
+                        file, size + " pixels, but its labels are for " + image.width() + "x" + image.height());
             }
             Rle mask = label.shape().scaled(across, down).pixels(size.width(), size.height());
             if (!label.shape().givesMask()) {

@@ -118,8 +118,7 @@ final class AnnotatedSelector {
                     "holds " + set.format().title() + ", not a YOLO, COCO, YouTube-VIS, LabelMe or Pascal VOC dataset");
         }
         if (set.folder().isZipped()) {
-            throw FlowCutException.badInput(
-                    place.toString(), "is a zip, in which training cannot read images; unpack it");
+            throw FlowCutException.badInput(place, "is a zip, in which training cannot read images; unpack it");
         }
         Set<String> withMasks = new TreeSet<>(new NaturalOrder());
         set.read((file, label) -> {
@@ -156,8 +155,7 @@ final class AnnotatedSelector {
         });
         if (segments == 0 && !missing.isEmpty()) {
             throw FlowCutException.badInput(
-                    place.toString(),
-                    "its images were not found in it or beside it: " + FolderListing.some(missing, NAMED));
+                    place, "its images were not found in it or beside it: " + FolderListing.some(missing, NAMED));
         }
     }
 
@@ -184,8 +182,7 @@ final class AnnotatedSelector {
 
     private FlowCutException needsPrompts(String cause) {
         return FlowCutException.badInput(
-                place.toString(),
-                cause + "; make mask tracks of them with flowcut label --prompts, and assemble its output");
+                place, cause + "; make mask tracks of them with flowcut label --prompts, and assemble its output");
     }
 
     /** The frames of each video with their files. In YouTube-VIS a video is a folder. */
@@ -216,23 +213,23 @@ final class AnnotatedSelector {
         return labels.stream().filter(label -> label.shape().showsObject()).count();
     }
 
-    /** Counts each object of a frame that is used. */
-    private void count(LabelSet set, AnnotatedFrame frame, List<Label> labels) {
+    /** Counts a frame that is used, and each of its objects; returns whether it has any. */
+    private boolean count(LabelSet set, AnnotatedFrame frame, List<Label> labels) {
         long masks = labels.stream().filter(label -> label.shape().givesMask()).count();
         withoutMask += objects(labels) - masks;
         set.counter().leaveOut("objects without a mask", objects(labels) - masks);
         set.counter().leaveOut("empty or repeated masks", masks - frame.labels().size());
         frame.labels().forEach(set.counter()::add);
         set.counter().addFrames(frame.labels().isEmpty() ? 0 : 1);
+        empty += frame.objects().isEmpty() ? 1 : 0;
+        return !frame.objects().isEmpty();
     }
 
     private void addImage(LabelSet set, Location file, ImageFacts image, List<Label> labels, SelectionWriter writer) {
         progress.finished(++read);
         FrameSize size = image.size();
         AnnotatedFrame frame = AnnotatedFrame.of(0, file, size, labels, /* tracked= */ false);
-        count(set, frame, labels);
-        if (frame.objects().isEmpty()) {
-            empty++;
+        if (!count(set, frame, labels)) {
             return;
         }
         add(frame.with(frame), writer);
@@ -265,16 +262,11 @@ final class AnnotatedSelector {
             List<Label> given = List.copyOf(labels(image));
             AnnotatedFrame frame = AnnotatedFrame.of(
                     index, Objects.requireNonNull(files.get(image)).location(), size, given, /* tracked= */ true);
-            if (frame.ignored() == null) {
-                count(set, frame, given);
-            }
             if (frame.ignored() != null) {
                 // Training hides the same pixels in all frames of a video.
                 incomplete++;
                 set.counter().leaveOut("objects in video frames with a crowd", objects(given));
-            } else if (frame.objects().isEmpty()) {
-                empty++;
-            } else {
+            } else if (count(set, frame, given)) {
                 unpaired.put(index, frame);
                 window.stream().filter(frame::pairsWith).forEach(earlier -> {
                     add(earlier.with(frame), writer);

@@ -12,27 +12,18 @@ import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 
 /** The steps that put a training dataset together as Temporal activities. */
-public final class AssemblyActivitiesImpl implements AssemblyActivities {
-    private final SegmentSelector selector;
-    private final TrainingDataset dataset;
-    private final Storage storage;
-
-    public AssemblyActivitiesImpl(Storage storage) {
-        this.storage = storage;
-        selector = new SegmentSelector(storage.artifacts(), new LabelFiles(storage.files()));
-        dataset = new TrainingDataset(storage.artifacts(), storage.files());
-    }
+public record AssemblyActivitiesImpl(Storage storage) implements AssemblyActivities {
 
     @Override
     public SegmentSelection selectSegments(SelectRequest request) {
         return ActivityBoundary.call(progress -> DatasetFiles.isDataset(storage.files(), Location.of(request.labels()))
                 ? new AnnotatedSelector(storage, request, progress).process()
-                : selector.process(request, progress));
+                : new SegmentSelector(storage.artifacts(), new LabelFiles(storage.files())).process(request, progress));
     }
 
     @Override
     public AssemblyResult writeDataset(WriteRequest request) {
-        return ActivityBoundary.call(
-                progress -> dataset.write(request, new OutputFolder(storage.files(), request.output()), progress));
+        return ActivityBoundary.call(progress -> new TrainingDataset(storage.artifacts(), storage.files())
+                .write(request, new OutputFolder(storage.files(), request.output()), progress));
     }
 }

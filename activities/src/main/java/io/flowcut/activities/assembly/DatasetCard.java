@@ -13,32 +13,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Describes a training dataset: for machines (dataset.json) and for people (README.md).
- *
- * @param statistics values of each side of the split, by its name
- * @param labelledBy the methods that made the labels
- */
+/** Describes a training dataset: for machines (dataset.json) and for people (README.md). */
 record DatasetCard(
         WriteRequest request,
         String digest,
-        Map<String, Map<String, Object>> statistics,
-        Set<Provenance> labelledBy,
+        SplitStatistics train,
+        SplitStatistics val,
+        List<Provenance> labelledBy,
         Reviews reviews,
         LeftOut leftOut) {
     /** Version of the layout of dataset.json. */
     private static final int FORMAT_VERSION = 1;
-
-    private static final List<Map.Entry<String, String>> HISTOGRAMS = List.of(
-            Map.entry("framesOfVideos", "Length of the videos in frames"),
-            Map.entry("framesBetween", "Frames from one frame of a segment to the next"),
-            Map.entry("objectsOfSegments", "Objects of a segment"),
-            Map.entry("shareOfPicture", "Share of the image that an instance covers"),
-            Map.entry("score", "Quality score of the instances"));
 
     Map<String, Object> description() {
         Map<String, Object> description = new LinkedHashMap<>();
@@ -62,20 +52,23 @@ record DatasetCard(
 
     /** The columns of a training sample, as MLflow's column specification writes them. */
     private static List<Map<String, Object>> schema() {
-        Map<String, Object> longs = Map.of("type", "array", "items", Map.of("type", "long"));
-        Map<String, Object> mask = new LinkedHashMap<>();
-        mask.put("type", "object");
-        mask.put("properties", Map.of("size", required(longs), "counts", required(Map.of("type", "string"))));
+        Map<String, Object> text = Map.of("type", "string");
+        Map<String, Object> whole = Map.of("type", "long");
+        Map<String, Object> mask = Map.of("size", required(array(whole)), "counts", required(text));
         return List.of(
-                column("source_video", Map.of("type", "string")),
-                column("frames", longs),
-                column("file_names", Map.of("type", "array", "items", Map.of("type", "string"))),
-                column("width", Map.of("type", "long")),
-                column("height", Map.of("type", "long")),
-                column("segmentations", Map.of("type", "array", "items", mask)),
-                column("areas", longs),
-                column("bboxes", Map.of("type", "array", "items", longs)),
+                column("source_video", text),
+                column("frames", array(whole)),
+                column("file_names", array(text)),
+                column("width", whole),
+                column("height", whole),
+                column("segmentations", array(Map.of("type", "object", "properties", mask))),
+                column("areas", array(whole)),
+                column("bboxes", array(array(whole))),
                 column("score", Map.of("type", "double")));
+    }
+
+    private static Map<String, Object> array(Map<String, Object> items) {
+        return Map.of("type", "array", "items", items);
     }
 
     private static Map<String, Object> required(Map<String, Object> type) {
@@ -112,14 +105,19 @@ record DatasetCard(
                 .append(config.maxGap())
                 .append(" apart with the masks of their objects, or one frame twice where it has no such partner.")
                 .append(" Objects are counted in each frame, and instances in each segment.\n\n")
-                .append("| | train | val |\n|---|---|---|\n");
-        for (String row : List.of("videos", "frames", "objects", "segments", "instances", "meanScore")) {
-            text.append(row(row.equals("meanScore") ? "mean score" : row, cell("train", row), cell("val", row)));
-        }
-        if (!histogram("train", "classes").isEmpty()) {
-            appendClasses(text);
-        }
-        HISTOGRAMS.forEach(histogram -> appendHistogram(text, histogram.getKey(), histogram.getValue()));
+                .append("| | train | val |\n|---|---|---|\n")
+                .append(row("videos", train.videos, val.videos))
+                .append(row("frames", train.frames, val.frames))
+                .append(row("objects", train.objects, val.objects))
+                .append(row("segments", train.segments, val.segments))
+                .append(row("instances", train.instances, val.instances))
+                .append(String.format(Locale.ROOT, "| mean score | %.3f | %.3f |\n", train.meanScore, val.meanScore))
+                .append(classes())
+                .append(histogram("Length of the videos in frames", side -> side.framesOfVideos))
+                .append(histogram("Frames from one frame of a segment to the next", side -> side.framesBetween))
+                .append(histogram("Objects of a segment", side -> side.objectsOfSegments))
+                .append(histogram("Share of the image that an instance covers", side -> side.shareOfPicture))
+                .append(histogram("Quality score of the instances", side -> side.score));
         if (!reviews.estimates().isEmpty()) {
             text.append(
                     "\n## Quality of the labels\n\nThese estimates are of the labels before the filters below.\n\n");
@@ -197,16 +195,17 @@ record DatasetCard(
                 : "they show what moves against the camera, objects that move alike may be one, and what stands still is missing";
     }
 
-    private void appendClasses(StringBuilder text) {
-        text.append(
+    private String classes() {
+        if (train.classes == null || val.classes == null) {
+            return "";
+        }
+        StringBuilder text = new StringBuilder(
                 "\n## Instances of each class\n\nA model or a person gave the names; run.json of the labels names the model.\n\n");
         text.append("| id | class | train | val |\n|---|---|---|---|\n");
-        Map<Object, Object> train = histogram("train", "classes");
-        Map<Object, Object> val = histogram("val", "classes");
         for (VisFile.Category one : VisFile.Category.numbered(request.classes())) {
-            String name = escaped(one.name());
-            text.append(row(one.id(), name, train.get(one.name()), val.get(one.name())));
+            text.append(row(one.id(), escaped(one.name()), train.classes.get(one.name()), val.classes.get(one.name())));
         }
+        return text.toString();
     }
 
     /** A backslash keeps any punctuation from being read as Markdown or HTML. */
@@ -214,31 +213,16 @@ record DatasetCard(
         return text.replaceAll("\\p{Punct}", "\\\\$0");
     }
 
-    private void appendHistogram(StringBuilder text, String histogram, String title) {
-        text.append("\n## " + title + "\n\n| | train | val |\n|---|---|---|\n");
-        Map<Object, Object> train = histogram("train", histogram);
-        Map<Object, Object> val = histogram("val", histogram);
-        Map<Object, Object> classes = new LinkedHashMap<>(train);
-        val.forEach(classes::putIfAbsent);
-        for (Object name : classes.keySet()) {
-            text.append(row(name, train.getOrDefault(name, 0L), val.getOrDefault(name, 0L)));
-        }
+    private <K> String histogram(String title, Function<SplitStatistics, Map<K, Long>> bins) {
+        Map<K, Long> ofTrain = bins.apply(train);
+        Map<K, Long> ofVal = bins.apply(val);
+        return Stream.concat(ofTrain.keySet().stream(), ofVal.keySet().stream())
+                .distinct()
+                .map(bin -> row(bin, ofTrain.getOrDefault(bin, 0L), ofVal.getOrDefault(bin, 0L)))
+                .collect(Collectors.joining("", "\n## " + title + "\n\n| | train | val |\n|---|---|---|\n", ""));
     }
 
     private static String row(@Nullable Object... cells) {
         return Arrays.stream(cells).map(String::valueOf).collect(Collectors.joining(" | ", "| ", " |\n"));
-    }
-
-    private Map<Object, Object> histogram(String side, String name) {
-        return new LinkedHashMap<>((Map<?, ?>) of(side).getOrDefault(name, Map.of()));
-    }
-
-    private String cell(String side, String row) {
-        Object value = of(side).get(row);
-        return value instanceof Double number ? String.format(Locale.ROOT, "%.3f", number) : String.valueOf(value);
-    }
-
-    private Map<String, Object> of(String side) {
-        return statistics.getOrDefault(side, Map.of());
     }
 }

@@ -4,7 +4,6 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.workflows.error.FlowCutException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -22,13 +21,12 @@ final class DatasetFiles {
     /** Whether a place may hold such a dataset, and is no output of FlowCut's. */
     static boolean isDataset(FileSystem files, Location place) {
         if (!files.isFile(place)) {
-            return !isOutput(files, place) && !labelFiles(files, place).isEmpty();
+            return !isOutput(files, place) && hasLabelFile(files, place);
         }
         if (Set.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS).contains(place.name())
                 && isOutput(files, place.parent())) {
             // Its pseudo-labels would pass for ground truth.
-            throw FlowCutException.badInput(
-                    place.toString(), "is a part of an output of flowcut label; name its folder");
+            throw FlowCutException.badInput(place, "is a part of an output of flowcut label; name its folder");
         }
         return true;
     }
@@ -38,18 +36,13 @@ final class DatasetFiles {
                 .anyMatch(name -> files.stat(folder.resolve(name)).isPresent());
     }
 
-    private static List<Location> labelFiles(FileSystem files, Location place) {
-        if (files.isFile(place)) {
-            return List.of(place);
-        }
-        List<Location> found = new ArrayList<>();
-        files.walk(place, entry -> {
-            if (LABELS.matcher(entry.location().name()).matches()
-                    && !("/" + entry.location().in(place)).contains("/.")) {
-                found.add(entry.location());
-            }
-        });
-        return found;
+    private static boolean hasLabelFile(FileSystem files, Location folder) {
+        boolean[] found = {false};
+        files.walk(
+                folder,
+                entry -> found[0] |= LABELS.matcher(entry.location().name()).matches()
+                        && !("/" + entry.location().in(folder)).contains("/."));
+        return found[0];
     }
 
     /** The side that the folders of the dataset put an image on, {@code train} or {@code val}; null where they do not say. */

@@ -32,7 +32,6 @@ final class DatasetVideos {
      * A video of a selection, and where its segments stand.
      *
      * @param digest SHA-256 of the video's content
-     * @param frames length of the video
      * @param offset where its first segment begins, in bytes from the start of the selection's segments
      * @param segments number of its segments, at least 1
      * @param ignored the pixels that were not looked at; null where there are none
@@ -72,7 +71,6 @@ final class DatasetVideos {
      *
      * @param name unique in the dataset: the video's id, with the beginning of its digest where two share one
      * @param sources where its segments stand, by content only
-     * @param validation whether it is kept for validation
      */
     record DatasetVideo(String name, List<Source> sources, boolean validation) {
         /** The video as the first of its sources knows it. */

@@ -110,7 +110,10 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                         source.coverage().ignored(),
                         null));
             }
-            List<String> warnings = warnings(request, run);
+            List<String> warnings = warnings(
+                    request,
+                    run.config().matching().maxGap(),
+                    run.config().matching().minIou());
             if (tracks.isEmpty()) {
                 warnings.add(request.labels() + ": annotations.json is missing or was changed, so the objects that"
                         + " segments.json lacks are left out; label again");
@@ -119,17 +122,17 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
         }
     }
 
-    private static List<String> warnings(SelectRequest request, LabelRun run) {
+    /** Of the settings of the matching that are stricter than those of the assembly. */
+    private static List<String> warnings(SelectRequest request, int maxGap, double minIou) {
+        AssemblyConfig config = request.config();
         List<String> warnings = new ArrayList<>();
-        if (run.config().matching().maxGap() < request.config().maxGap()) {
-            warnings.add(request.labels() + ": labelled with matching.maxGap "
-                    + run.config().matching().maxGap() + ", so assembly.maxGap "
-                    + request.config().maxGap() + " finds no pairs beyond that");
+        if (maxGap < config.maxGap()) {
+            warnings.add(request.labels() + ": labelled with matching.maxGap " + maxGap + ", so assembly.maxGap "
+                    + config.maxGap() + " finds no pairs beyond that");
         }
-        if (run.config().matching().minIou() > request.config().minIou()) {
-            warnings.add(request.labels() + ": labelled with matching.minIou "
-                    + run.config().matching().minIou() + ", so assembly.minIou "
-                    + request.config().minIou() + " finds no pairs below that");
+        if (minIou > config.minIou()) {
+            warnings.add(request.labels() + ": labelled with matching.minIou " + minIou + ", so assembly.minIou "
+                    + config.minIou() + " finds no pairs below that");
         }
         return warnings;
     }

@@ -1,18 +1,25 @@
 package io.flowcut.activities.assembly;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.workflows.assembly.AssemblyResult.Split;
 import io.flowcut.workflows.config.ClassNames;
-import java.util.HashMap;
+import io.flowcut.workflows.video.Bisection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Counts and histograms over one side of a dataset's split. */
+/** Counts and histograms over one side of a dataset's split. Its fields are those of statistics.json, with each bin named by one of its ends. */
+@JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.NON_PRIVATE)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 final class SplitStatistics {
     /** Upper ends of the classes of an instance's share of the picture; the last is the whole picture. */
     private static final double[] SIZES = {0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1};
@@ -21,55 +28,56 @@ final class SplitStatistics {
 
     private static final int SCORES = 10;
 
-    private int videos;
-    private long frames;
-    private long objectsOfFrames;
-    private long segments;
-    private long instances;
     private double scoreSum;
-    private final Map<String, Long> lengths = new LinkedHashMap<>();
-    private final Map<Integer, Long> gaps = new TreeMap<>();
-    private final Map<Integer, Long> objects = new TreeMap<>();
-    private final Map<String, Long> sizes = new LinkedHashMap<>();
-    private final Map<String, Long> scores = new LinkedHashMap<>();
-    private final Map<String, Long> byClass = new HashMap<>();
+    int videos;
+    long frames;
+    long objects;
+    long segments;
+    long instances;
+    double meanScore;
 
-    SplitStatistics() {
-        for (int end : LENGTHS) {
-            lengths.put("to " + end, 0L);
-        }
-        lengths.put("more", 0L);
-        for (double end : SIZES) {
-            sizes.put("to " + end, 0L);
-        }
-        for (int i = 0; i < SCORES; i++) {
-            scores.put("from " + i / (double) SCORES, 0L);
-        }
+    /** The instances of each class; null where there are no classes. */
+    final @Nullable Map<String, Long> classes;
+
+    final Map<String, Long> framesOfVideos = new LinkedHashMap<>();
+    final Map<Integer, Long> framesBetween = new TreeMap<>();
+    final Map<Integer, Long> objectsOfSegments = new TreeMap<>();
+    final Map<String, Long> shareOfPicture = new LinkedHashMap<>();
+    final Map<String, Long> score = new LinkedHashMap<>();
+
+    SplitStatistics(List<String> names) {
+        Map<String, Long> counted = new LinkedHashMap<>();
+        names.forEach(name -> counted.put(name, 0L));
+        classes = names.equals(List.of(ClassNames.NONE)) ? null : counted;
+        IntStream.of(LENGTHS).forEach(end -> framesOfVideos.put("to " + end, 0L));
+        framesOfVideos.put("more", 0L);
+        DoubleStream.of(SIZES).forEach(end -> shareOfPicture.put("to " + end, 0L));
+        IntStream.range(0, SCORES).forEach(i -> score.put("from " + i / (double) SCORES, 0L));
     }
 
     /** @param taken of its segments in the dataset */
     void add(IndexedVideo video, FrameCounts taken) {
         frames += taken.frames();
-        objectsOfFrames += taken.objects();
+        objects += taken.objects();
         videos++;
-        int length = 0;
-        while (length < LENGTHS.length && video.frames() > LENGTHS[length]) {
-            length++;
-        }
-        lengths.merge(length < LENGTHS.length ? "to " + LENGTHS[length] : "more", 1L, Long::sum);
+        int length = Bisection.count(LENGTHS.length, i -> video.frames() > LENGTHS[i]);
+        framesOfVideos.merge(length < LENGTHS.length ? "to " + LENGTHS[length] : "more", 1L, Long::sum);
     }
 
     void add(Segment segment) {
         segments++;
-        gaps.merge(segment.frames().get(1) - segment.frames().get(0), 1L, Long::sum);
-        objects.merge(segment.objects().size(), 1L, Long::sum);
+        framesBetween.merge(segment.frames().get(1) - segment.frames().get(0), 1L, Long::sum);
+        objectsOfSegments.merge(segment.objects().size(), 1L, Long::sum);
         for (Segment.SegmentObject object : segment.objects()) {
             instances++;
-            byClass.merge(Objects.requireNonNullElse(object.category(), ClassNames.NONE), 1L, Long::sum);
+            if (classes != null) {
+                classes.merge(Objects.requireNonNullElse(object.category(), ClassNames.NONE), 1L, Long::sum);
+            }
             scoreSum += object.score();
-            int score = Math.min(SCORES - 1, (int) (object.score() * SCORES));
-            scores.merge("from " + score / (double) SCORES, 1L, Long::sum);
-            sizes.merge("to " + sizeClass(object), 1L, Long::sum);
+            meanScore = scoreSum / instances;
+            int bin = Math.min(SCORES - 1, (int) (object.score() * SCORES));
+            score.merge("from " + bin / (double) SCORES, 1L, Long::sum);
+            shareOfPicture.merge("to " + sizeClass(object), 1L, Long::sum);
         }
     }
 
@@ -79,36 +87,10 @@ final class SplitStatistics {
             area += (double) mask.area() / mask.width() / mask.height();
         }
         double share = area / object.masks().size();
-        int size = 0;
-        while (size + 1 < SIZES.length && share > SIZES[size]) {
-            size++;
-        }
-        return SIZES[size];
+        return SIZES[Bisection.count(SIZES.length - 1, i -> share > SIZES[i])];
     }
 
     Split split() {
-        return new Split(videos, segments, instances, instances == 0 ? 0 : scoreSum / instances);
-    }
-
-    /** Everything, for statistics.json: each histogram by the upper end of its bins, and the instances of each class where there are classes. */
-    Map<String, Object> values(List<String> classes) {
-        Map<String, Object> values = new LinkedHashMap<>();
-        values.put("videos", videos);
-        values.put("frames", frames);
-        values.put("objects", objectsOfFrames);
-        values.put("segments", segments);
-        values.put("instances", instances);
-        values.put("meanScore", split().meanScore());
-        if (!classes.equals(List.of(ClassNames.NONE))) {
-            Map<String, Long> counted = new LinkedHashMap<>();
-            classes.forEach(name -> counted.put(name, byClass.getOrDefault(name, 0L)));
-            values.put("classes", counted);
-        }
-        values.put("framesOfVideos", lengths);
-        values.put("framesBetween", gaps);
-        values.put("objectsOfSegments", objects);
-        values.put("shareOfPicture", sizes);
-        values.put("score", scores);
-        return values;
+        return new Split(videos, segments, instances, meanScore);
     }
 }

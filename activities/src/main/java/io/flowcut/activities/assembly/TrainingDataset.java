@@ -1,6 +1,7 @@
 package io.flowcut.activities.assembly;
 
 import com.fasterxml.jackson.databind.MappingIterator;
+import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.base.step.StepProgress;
@@ -17,7 +18,6 @@ import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
-import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -77,15 +77,21 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
                             + dropped.objects().text());
         }
         VideoSegments segments = new VideoSegments(files, request.config());
-        Side train = new Side("train", videos);
-        Side val = new Side("val", videos);
+        Side train = new Side("train", videos, request.classes());
+        Side val = new Side("val", videos, request.classes());
         if (val.videos.isEmpty() && request.config().valShare() > 0) {
             warnings.add("only one video: nothing is kept for validation");
         }
         Reviews reviews = new Reviews(labels, request.selections());
-        String digest = writeFiles(request, output, segments, List.of(train, val), reviews, progress);
+        List<Side> sides = List.of(train, val);
+        String digest = writeFiles(request, output, segments, sides, reviews, progress);
         Dropped all = dropped.plus(train.dropped).plus(val.dropped);
-        writeDescriptions(request, output, List.of(train, val), reviews, digest, all.objects());
+        output.write(
+                "statistics.json", Json.readable(ImmutableMap.of("train", train.statistics, "val", val.statistics)));
+        DatasetCard card = new DatasetCard(
+                request, digest, train.statistics, val.statistics, methods(videos), reviews, all.objects());
+        output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));
+        output.write(DESCRIPTION, Json.readable(card.description()));
         List<String> read = request.selections().stream()
                 .map(SegmentSelection::read)
                 .filter(line -> !line.isEmpty())
@@ -132,7 +138,7 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
             WriteRequest request, Side side, VideoSegments segments, OutputStream out, StepProgress progress)
             throws IOException {
         String description = "FlowCut training segments of " + request.name() + ", " + side.name;
-        String methods = side.methods().stream().map(Provenance::toString).collect(Collectors.joining(", "));
+        String methods = methods(side.videos).stream().map(Provenance::toString).collect(Collectors.joining(", "));
         try (YouTubeVisWriter writer = new YouTubeVisWriter(out, description, methods, null, request.classes())) {
             int passed = 0;
             for (DatasetVideo video : side.videos) {
@@ -186,42 +192,25 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
         }
     }
 
-    private void writeDescriptions(
-            WriteRequest request,
-            OutputFolder output,
-            List<Side> sides,
-            Reviews reviews,
-            String digest,
-            LeftOut leftOut) {
-        Map<String, Map<String, Object>> statistics = new LinkedHashMap<>();
-        sides.forEach(side -> statistics.put(side.name, side.statistics.values(request.classes())));
-        output.write("statistics.json", Json.readable(statistics));
-        Set<Provenance> methods =
-                sides.stream().flatMap(side -> side.methods().stream()).collect(Collectors.toSet());
-        DatasetCard card = new DatasetCard(request, digest, statistics, methods, reviews, leftOut);
-        output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));
-        output.write(DESCRIPTION, Json.readable(card.description()));
+    private static List<Provenance> methods(List<DatasetVideo> videos) {
+        Set<Provenance> methods = new TreeSet<>(Comparator.comparing(Provenance::toString));
+        videos.forEach(video ->
+                video.sources().forEach(source -> methods.add(source.video().labelledBy())));
+        return List.copyOf(methods);
     }
 
     private static final class Side {
         private final String name;
         private final List<DatasetVideo> videos;
-        private final SplitStatistics statistics = new SplitStatistics();
+        private final SplitStatistics statistics;
         private Dropped dropped = Dropped.NONE;
 
-        Side(String name, List<DatasetVideo> all) {
+        Side(String name, List<DatasetVideo> all, List<String> classes) {
             this.name = name;
+            statistics = new SplitStatistics(classes);
             videos = all.stream()
                     .filter(video -> video.validation() == name.equals("val"))
                     .toList();
-        }
-
-        Set<Provenance> methods() {
-            Set<Provenance> methods = new TreeSet<>(Comparator.comparing(Provenance::toString));
-            for (DatasetVideo video : videos) {
-                video.sources().forEach(source -> methods.add(source.video().labelledBy()));
-            }
-            return methods;
         }
     }
 }

@@ -170,7 +170,7 @@ record VideoSegments(Map<String, Path> files, AssemblyConfig config) {
                 for (int i = 0; i < video.segments(); i++) {
                     if (!segments.hasNextValue()) {
                         throw FlowCutException.storage(
-                                file.toString(), "ends before the segments of " + video.videoId(), new EOFException());
+                                file, "ends before the segments of " + video.videoId(), new EOFException());
                     }
                     visitor.visit(segments.nextValue());
                 }

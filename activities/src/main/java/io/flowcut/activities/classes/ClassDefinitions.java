@@ -20,6 +20,14 @@ public record ClassDefinitions(List<Definition> classes, List<Example> examples)
         public static Definition of(String name) {
             return new Definition(name, List.of(name.replace('_', ' ')));
         }
+
+        public static List<Definition> all(List<String> names) {
+            return names.stream().map(Definition::of).toList();
+        }
+
+        public static List<String> names(List<Definition> classes) {
+            return classes.stream().map(Definition::name).toList();
+        }
     }
 
     /**
@@ -46,6 +54,6 @@ public record ClassDefinitions(List<Definition> classes, List<Example> examples)
     }
 
     public List<String> names() {
-        return classes.stream().map(Definition::name).toList();
+        return Definition.names(classes);
     }
 }

@@ -11,7 +11,6 @@ import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,8 +61,7 @@ public final class ClassEmbeddings {
 
     ArtifactRef definitions() {
         return config.definitions()
-                .orElseThrow(() -> new FlowCutException(
-                        ErrorType.CONFIG, "classes: they were not read when the job was submitted"));
+                .orElseThrow(() -> FlowCutException.config("classes: they were not read when the job was submitted"));
     }
 
     private void addPhrases(TextEncoder text, List<ClassDefinitions.Definition> classes, boolean wanted) {

@@ -88,27 +88,16 @@ public final class ClassFile {
         ending = file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
     }
 
-    /**
-     * The classes in the order of their numbers, or else of the file.
-     *
-     * @throws FlowCutException of type BadInput when it cannot be read, of type Config with what is wrong in it
-     */
-    public static List<Definition> read(FileSystem files, String file) {
-        return checked(file, unchecked(files, file));
-    }
-
     /** The names that the numbers in a dataset's labels stand for; "object" may be among them. */
     public static List<String> names(FileSystem files, String file) {
-        return unchecked(files, file).stream().map(Definition::name).toList();
+        return Definition.names(unchecked(files, file));
     }
 
     /** The same by the numbers that the file gives them, or else by their places from 0. */
     public static SortedMap<Integer, String> byNumber(String file, byte[] content) {
         ClassFile parser = new ClassFile(file);
         try {
-            List<String> names = parser.parse(new ByteArrayInputStream(content)).stream()
-                    .map(Definition::name)
-                    .toList();
+            List<String> names = Definition.names(parser.parse(new ByteArrayInputStream(content)));
             parser.byNumber.values().retainAll(names);
             if (parser.byNumber.size() != names.size()) {
                 parser.number(names);
@@ -132,9 +121,13 @@ public final class ClassFile {
         }
     }
 
-    /** The classes of a list such as {@code person,car}, or of the file that it names. */
+    /**
+     * The classes of a list such as {@code person,car}, or of the file that it names: in the order of their numbers, or else of the file.
+     *
+     * @throws FlowCutException of type BadInput when the file cannot be read, of type Config with what is wrong in it
+     */
     public static List<Definition> of(FileSystem files, String names) {
-        return isFile(names) ? read(files, names) : definitions(ClassNames.split(names));
+        return isFile(names) ? checked(names, unchecked(files, names)) : Definition.all(ClassNames.split(names));
     }
 
     /** The same as the names of a network's outputs, of which several may have one name, such as "N/A" for the gaps in COCO's numbers. */
@@ -192,7 +185,7 @@ public final class ClassFile {
         // FlowCut's own exports end with the name for tracks without a class, which comes last again by itself.
         boolean unnamed = all.size() > 1 && all.get(all.size() - 1).name().equals(ClassNames.NONE);
         List<Definition> classes = unnamed ? all.subList(0, all.size() - 1) : all;
-        ClassNames.check(classes.stream().map(Definition::name).toList(), file);
+        ClassNames.check(Definition.names(classes), file);
         return classes;
     }
 
@@ -225,7 +218,7 @@ public final class ClassFile {
             throw refused("not YAML: " + e.getMessage());
         }
         if (!(root instanceof MappingNode mapping)) {
-            return root instanceof SequenceNode ? definitions(names(root)) : List.of();
+            return root instanceof SequenceNode ? Definition.all(names(root)) : List.of();
         }
         Map<String, Node> members = members(mapping);
         boolean yolo = members.keySet().stream().anyMatch(YOLO::contains);
@@ -239,7 +232,7 @@ public final class ClassFile {
                                     || members.size() == 1
                                     || (key.equals("names") && members.get("train") instanceof ScalarNode)
                                     || list.getValue().stream().anyMatch(MappingNode.class::isInstance)))) {
-                return definitions(names(members.get(key)));
+                return Definition.all(names(members.get(key)));
             }
         }
         if (members.containsKey("nc") || (members.containsKey("train") && members.containsKey("val"))) {
@@ -247,7 +240,7 @@ public final class ClassFile {
         }
         boolean numberKeys = !members.isEmpty() && members.keySet().stream().allMatch(key -> key.matches(NUMBER));
         if (json && (numberKeys || members.values().stream().allMatch(ClassFile::isNumber))) {
-            return definitions(names(root));
+            return Definition.all(names(root));
         }
         if (numberKeys) {
             LOG.warn(
@@ -401,16 +394,12 @@ public final class ClassFile {
         if (byNumber.isEmpty()) {
             number(names);
         }
-        return definitions(names.stream()
+        return Definition.all(names.stream()
                 .filter(name -> !name.matches("_+(background|ignore)_+"))
                 .toList());
     }
 
-    private static List<Definition> definitions(List<String> names) {
-        return names.stream().map(Definition::of).toList();
-    }
-
     private FlowCutException refused(String cause) {
-        return new FlowCutException(ErrorType.CONFIG, file + ": " + cause);
+        return FlowCutException.config(file + ": " + cause);
     }
 }

@@ -26,7 +26,7 @@ public final class CropFiles {
         int[] colours = crop.image().buffered().getRGB(0, 0, side, side, null, 0, side);
         byte[] mask = crop.mask();
         for (int i = 0; i < colours.length; i++) {
-            colours[i] = (isHigh(mask[i]) ? OPAQUE : FAINT) << 24 | (colours[i] & 0xffffff);
+            colours[i] = ((mask[i] & 0xff) > OPAQUE / 2 ? OPAQUE : FAINT) << 24 | (colours[i] & 0xffffff);
         }
         BufferedImage image = new BufferedImage(side, side, BufferedImage.TYPE_INT_ARGB);
         image.setRGB(0, 0, side, side, colours, 0, side);
@@ -45,9 +45,5 @@ public final class CropFiles {
         Optional<BinaryMask> opaque = decoder.opaque(file, content);
         RgbImage image = decoder.decode(file, content, new ImageReading(opaque.isEmpty(), 0, 0), Integer.MAX_VALUE);
         return opaque.map(mask -> ObjectCrop.of(image, Rle.encode(mask))).orElseGet(() -> ObjectCrop.whole(image));
-    }
-
-    private static boolean isHigh(byte level) {
-        return (level & 0xff) > OPAQUE / 2;
     }
 }

@@ -72,8 +72,7 @@ public final class ExampleFolder {
             if (image.folder() || !(usual || OTHER_IMAGE.matcher(file.name()).matches())) {
                 continue;
             }
-            byte[] content =
-                    files.read(file).orElseThrow(() -> FlowCutException.badInput(file.toString(), "no such file"));
+            byte[] content = files.read(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
             try {
                 found.accept(CropFiles.decode(file.toString(), content));
                 any = true;
@@ -88,7 +87,7 @@ public final class ExampleFolder {
             String cause = unread.get(0) + (unread.size() > 1 ? " and " + (unread.size() - 1) + " more" : "")
                     + " cannot be read; convert such images to JPEG or PNG";
             if (!any) {
-                throw FlowCutException.badInput(folder.toString(), "this class has no example: " + cause);
+                throw FlowCutException.badInput(folder, "this class has no example: " + cause);
             }
             LOG.warn("{}: {}", folder, cause);
         } else if (!any) {

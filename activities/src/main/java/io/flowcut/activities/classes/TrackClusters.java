@@ -23,21 +23,13 @@ import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.TermCriteria;
 
 /** Groups the tracks of all videos by k-means on their embeddings, and names each after its cluster. */
-public final class TrackClusters {
+public record TrackClusters(ArtifactStore store) {
 
     /** Tracks that the centres are fitted on, spread evenly over the dataset: 15 MB. */
     private static final int SAMPLE = 10_000;
 
     private static final int RESTARTS = 10;
     private static final int ITERATIONS = 50;
-
-    private final ArtifactStore store;
-    private final Outcomes outcomes;
-
-    public TrackClusters(ArtifactStore store) {
-        this.store = store;
-        outcomes = new Outcomes(store);
-    }
 
     /** The same outcomes with named tracks. Videos are in memory one page at a time. */
     public ArtifactRef process(ArtifactRef recorded, PipelineConfig config, StepProgress progress) {
@@ -50,13 +42,14 @@ public final class TrackClusters {
         Classifier classifier = new Classifier(centres, 0, -1);
         ArtifactRef stored = StoredJson.write(store, classifier);
         TrackNaming naming = new TrackNaming(store, config);
-        return outcomes.replace(recorded, video -> {
+        return new Outcomes(store).replace(recorded, video -> {
             progress.finished(0);
             return Optional.of(naming.cluster(video, classifier, stored));
         });
     }
 
     private List<Embedding> sample(ArtifactRef recorded, StepProgress progress) {
+        Outcomes outcomes = new Outcomes(store);
         long tracks = outcomes.from(0, recorded)
                 .flatMap(outcome -> outcome.result().stream())
                 .mapToLong(VideoResult::trackCount)

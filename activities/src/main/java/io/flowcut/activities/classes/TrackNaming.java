@@ -151,17 +151,9 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
         Named named = StoredJson.read(store, stored, Named.class);
         ArtifactRef kept = StoredJson.write(
                 store, Stream.concat(sources.stream(), Stream.of(stored)).toList());
-        return new VideoResult(
-                video.info(),
-                video.chunks(),
-                named.tracks(),
-                named.segments(),
-                named.masks(),
-                named.trackCount(),
-                named.segmentCount(),
-                video.stats(),
-                video.shots(),
-                Optional.of(new Naming(model, classes, named.embeddings(), kept, named.leftOut())));
+        Optional<Naming> naming = Optional.of(new Naming(model, classes, named.embeddings(), kept, named.leftOut()));
+        return video.with(
+                named.tracks(), named.segments(), named.masks(), named.trackCount(), named.segmentCount(), naming);
     }
 
     private static StepStats stats(String step, VideoResult video, Optional<ArtifactRef> known, SharedTime.Share time) {

@@ -13,15 +13,11 @@ import java.util.stream.IntStream;
 /**
  * How two labellings of a video differ. One may have divided or joined the tracks of the other, in time or in the image, so identities do not
  * count: a mask has a counterpart if the other labelling covers at least half of it.
- *
- * @param before the tracks of the first labelling
- * @param after those of the second one
  */
 public record LabelChanges(List<Matched> before, List<Matched> after) {
     /**
      * How much of a track the other labelling has.
      *
-     * @param first its first frame
      * @param masks in the frames that were compared
      * @param unmatched those of them without a counterpart
      */

@@ -26,14 +26,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Optical flow, and the stages that proposers declare. Thread-safe. */
-public final class ChunkActivitiesImpl implements ChunkActivities {
-    private final Host host;
-    private final Networks networks;
-
-    public ChunkActivitiesImpl(Host host, Networks networks) {
-        this.host = host;
-        this.networks = networks;
-    }
+public record ChunkActivitiesImpl(Host host, Networks networks) implements ChunkActivities {
 
     @Override
     public FlowDone estimateFlow(ChunkRequest chunk) {

@@ -29,10 +29,7 @@ public final class ClassActivitiesImpl implements ClassActivities {
     /** Held while classes are embedded: videos that arrive together would all compute the same. */
     private final Object embeddingClasses = new Object();
 
-    /**
-     * @param videos opens a video
-     * @param encoders opens the encoder that the settings ask for
-     */
+    /** @param encoders opens the encoder that the settings ask for */
     public ClassActivitiesImpl(
             ArtifactStore store, Function<VideoInfo, FrameSource> videos, Function<ClassesConfig, Encoder> encoders) {
         this.store = store;

@@ -30,41 +30,27 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The steps of a dataset as Temporal activities. */
-public final class DatasetActivitiesImpl implements DatasetActivities {
-    private final ArtifactStore store;
-    private final Outcomes outcomes;
-    private final ManifestIndexer indexer;
-    private final MaskExport export;
-    private final DatasetAssembly assembly;
-    private final FileSystem outputs;
-
-    /**
-     * @param names names of a video's frames
-     * @param outputs where the folder lies that a request names
-     */
-    public DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileSystem outputs) {
-        this.store = store;
-        this.outputs = outputs;
-        outcomes = new Outcomes(store);
-        indexer = new ManifestIndexer(store, outcomes);
-        export = new MaskExport(store, names);
-        assembly = new DatasetAssembly(store, names);
-    }
+/**
+ * The steps of a dataset as Temporal activities.
+ *
+ * @param outputs where the folder lies that a request names
+ */
+public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileSystem outputs)
+        implements DatasetActivities {
 
     @Override
     public ManifestIndex indexManifest(ArtifactRef manifest) {
-        return ActivityBoundary.call(progress -> indexer.split(manifest, progress));
+        return ActivityBoundary.call(progress -> new ManifestIndexer(store).split(manifest, progress));
     }
 
     @Override
     public List<PlacedVideo> readVideos(VideosRequest request) {
-        return ActivityBoundary.call(progress -> indexer.read(request));
+        return ActivityBoundary.call(progress -> new ManifestIndexer(store).read(request));
     }
 
     @Override
     public ArtifactRef recordOutcomes(OutcomesRequest request) {
-        return ActivityBoundary.call(progress -> outcomes.append(request));
+        return ActivityBoundary.call(progress -> new Outcomes(store).append(request));
     }
 
     @Override
@@ -74,7 +60,7 @@ public final class DatasetActivitiesImpl implements DatasetActivities {
                 MatchingConfig matching = request.config().matching();
                 VideoResult video =
                         CheckedTracks.applyQuickly(outputs, request.output(), request.video(), matching, store);
-                export.process(video, new OutputFolder(outputs, request.output()), progress);
+                new MaskExport(store, names).process(video, new OutputFolder(outputs, request.output()), progress);
                 return StepStats.timed("export", time.seconds());
             }
         });
@@ -86,7 +72,7 @@ public final class DatasetActivitiesImpl implements DatasetActivities {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 OutputFolder output = new OutputFolder(outputs, request.output());
                 CheckedTracks checked = new CheckedTracks(outputs, request.output(), store, request.outcomes());
-                DatasetResult result = assembly.process(request, output, checked, progress);
+                DatasetResult result = new DatasetAssembly(store, names).process(request, output, checked, progress);
                 completeMasks(request, result, output, checked, progress);
                 return result.after(StepStats.timed("assemble", time.seconds()));
             }
@@ -104,10 +90,11 @@ public final class DatasetActivitiesImpl implements DatasetActivities {
             CheckedTracks checked,
             StepProgress progress) {
         Location folder = Location.of(request.output());
+        MaskExport export = new MaskExport(store, names);
         WrittenMasks written = new WrittenMasks(outputs, folder, progress);
         Set<String> others = new HashSet<>(written.videos());
         StepProgress counted = progress.tally("folders of masks checked");
-        for (VideoResult video : outcomes.labelled(result.outcomes())) {
+        for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {
             VideoInfo info = video.info();
             others.remove(info.source().videoId());
             counted.finished(0);

@@ -1,7 +1,5 @@
 package io.flowcut.activities.label;
 
-import static io.flowcut.workflows.error.FlowCutException.badInput;
-
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -14,6 +12,7 @@ import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
 import io.flowcut.activities.objects.RecentMasks;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -32,6 +31,7 @@ import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -52,7 +52,6 @@ import org.jspecify.annotations.Nullable;
 public final class DatasetAssembly {
     private final ArtifactStore store;
     private final FrameNames names;
-    private final Outcomes outcomes;
     private final long wholeBytes;
 
     public DatasetAssembly(ArtifactStore store, FrameNames names) {
@@ -64,7 +63,6 @@ public final class DatasetAssembly {
         this.wholeBytes = wholeBytes;
         this.store = store;
         this.names = names;
-        outcomes = new Outcomes(store);
     }
 
     /** Writes a dataset whose labels were made as the configuration says. */
@@ -76,7 +74,6 @@ public final class DatasetAssembly {
     /**
      * Writes the dataset.
      *
-     * @param labelledBy how the labels were made
      * @param checked what people corrected, which takes the place of what was found
      * @param progress is told the videos, tracks and segments that were written
      * @throws FlowCutException of type BadInput when no video was labelled
@@ -88,13 +85,10 @@ public final class DatasetAssembly {
             CheckedTracks checked,
             StepProgress progress) {
         ArtifactRef corrected = checked.applyToAll(request.config().matching());
+        Outcomes outcomes = new Outcomes(store);
         DatasetTotals totals = new DatasetTotals();
         outcomes.from(0, corrected).forEach(totals::add);
-        if (totals.labelled() == 0) {
-            String number = totals.failed() == 1 ? "its only video" : "none of its " + totals.failed() + " videos";
-            String what = totals.failed() == 1 ? " could not be labelled: " : " could be labelled; the first: ";
-            throw badInput(request.name(), number + what + totals.firstFailure());
-        }
+        totals.requireLabelled(request.name());
         Entries entries = new Entries(outcomes.labelled(corrected), checked, totals, progress);
         checked.write();
         checked.unapplied().forEach(totals::warnFirst);
@@ -112,18 +106,11 @@ public final class DatasetAssembly {
             String method = totals.hasPrompts()
                     ? Provenance.of(labelledBy).withPrompts().toString()
                     : labelledBy;
-            entries.writeAnnotations(new YouTubeVisWriter(
-                    new DigestOutputStream(annotations.stream(), digest),
-                    "FlowCut labels of " + name,
-                    method,
-                    namedBy,
-                    classes));
-            entries.writeSegments(new YouTubeVisWriter(
-                    new DigestOutputStream(segments.stream(), digest),
-                    "FlowCut segments of " + name,
-                    method,
-                    namedBy,
-                    classes));
+            OutputStream tracks = new DigestOutputStream(annotations.stream(), digest);
+            entries.writeAnnotations(
+                    new YouTubeVisWriter(tracks, "FlowCut labels of " + name, method, namedBy, classes));
+            OutputStream pairs = new DigestOutputStream(segments.stream(), digest);
+            entries.writeSegments(new YouTubeVisWriter(pairs, "FlowCut segments of " + name, method, namedBy, classes));
             labels = Sha256.finish(digest);
             output.deleteSummaryOfOtherLabels(labels);
             segments.commit();
@@ -275,18 +262,17 @@ public final class DatasetAssembly {
         private record Instance(
                 double score,
                 List<RunLengths> masks,
-                @Nullable String category) {
-            Segment.SegmentObject parse(RecentMasks recent) {
-                return new Segment.SegmentObject(
-                        score,
-                        masks.stream().map(mask -> recent.parse(mask.counts())).toList(),
-                        category);
-            }
-        }
+                @Nullable String category) {}
 
         Segment parse(RecentMasks recent) {
-            return new Segment(
-                    frames, objects.stream().map(object -> object.parse(recent)).toList());
+            List<Segment.SegmentObject> parsed = new ArrayList<>();
+            for (Instance object : objects) {
+                List<Rle> masks = object.masks().stream()
+                        .map(mask -> recent.parse(mask.counts()))
+                        .toList();
+                parsed.add(new Segment.SegmentObject(object.score(), masks, object.category()));
+            }
+            return new Segment(frames, parsed);
         }
     }
 

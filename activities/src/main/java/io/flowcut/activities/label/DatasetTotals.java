@@ -8,6 +8,7 @@ import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoResult;
@@ -47,15 +48,9 @@ final class DatasetTotals {
 
     void add(VideoOutcome outcome) {
         videos++;
-        outcome.failure().ifPresent(this::add);
+        failed += outcome.failure().isPresent() ? 1 : 0;
+        outcome.failure().filter(any -> failures.size() < MAX_LISTED).ifPresent(failures::add);
         outcome.result().ifPresent(this::add);
-    }
-
-    private void add(FailedVideo failure) {
-        failed++;
-        if (failures.size() < MAX_LISTED) {
-            failures.add(failure);
-        }
     }
 
     private void add(VideoResult video) {
@@ -116,19 +111,19 @@ final class DatasetTotals {
         }
     }
 
-    /** Videos that have a result. */
-    int labelled() {
-        return videos - failed;
-    }
-
-    /** Videos that were skipped. */
-    int failed() {
-        return failed;
-    }
-
-    /** Why the first video was skipped; says so when there was no video at all. */
-    String firstFailure() {
-        return failures.isEmpty() ? "there was no video" : failures.get(0).message();
+    /** @throws FlowCutException of type BadInput when no video has a result */
+    void requireLabelled(String dataset) {
+        if (failed == videos) {
+            String what = failed == 1
+                    ? "its only video could not be labelled: "
+                    : "none of its " + failed + " videos could be labelled; the first: ";
+            throw FlowCutException.badInput(
+                    dataset,
+                    what
+                            + (failures.isEmpty()
+                                    ? "there was no video"
+                                    : failures.get(0).message()));
+        }
     }
 
     DatasetResult result(ArtifactRef outcomes, String digest, List<String> classes) {

@@ -34,12 +34,10 @@ final class ManifestIndexer {
 
     private final ArtifactStore store;
     private final StoredPages<VideoSource> pages;
-    private final Outcomes outcomes;
     private final ObjectReader reader = Json.COMPACT.readerFor(VideoSource.class);
 
-    ManifestIndexer(ArtifactStore store, Outcomes outcomes) {
+    ManifestIndexer(ArtifactStore store) {
         this.store = store;
-        this.outcomes = outcomes;
         pages = new StoredPages<>(store, VideoSource.class);
     }
 
@@ -88,7 +86,8 @@ final class ManifestIndexer {
                     .map(video -> new PlacedVideo(video.getKey(), video.getValue()))
                     .toList();
         }
-        return outcomes.from(request.first(), request.retryOf().get())
+        return new Outcomes(store)
+                .from(request.first(), request.retryOf().get())
                 .filter(outcome -> outcome.failure().isPresent())
                 .limit(request.count())
                 .map(outcome -> new PlacedVideo(outcome.position(), video(request.pages(), outcome.position())))

@@ -6,12 +6,12 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
-import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
@@ -51,11 +51,7 @@ record UnexplainedChange(Host host, VideoInfo video, StepProgress progress) {
                 .input(video.view().digest())
                 .input(tracks)
                 .hex();
-        Measured found = StoredJson.find(host.store(), key, Measured.class).orElseGet(() -> {
-            Measured measured = measure(tracks);
-            StoredJson.keep(host.store(), key, measured);
-            return measured;
-        });
+        Measured found = StoredJson.computeIfAbsent(host.store(), key, Measured.class, () -> measure(tracks));
         if (found.changed() <= LEAST_CHANGED * found.looked()
                 || found.changed() > MOST_CHANGED * found.looked()
                 || found.covered() >= LITTLE * found.changed()) {
@@ -69,7 +65,9 @@ record UnexplainedChange(Host host, VideoInfo video, StepProgress progress) {
 
     private Measured measure(ArtifactRef tracks) {
         View view = View.of(video, host.store());
-        FrameSize size = new FrameSize(view.region().width(), view.region().height()).withinPixels(PIXELS);
+        Box region = view.region();
+        FrameSize size = new FrameSize(region.width(), region.height()).withinPixels(PIXELS);
+        double scale = (double) size.width() / region.width();
         // By the first frame of each pair, in the view.
         Map<Integer, BinaryMask> covered = new TreeMap<>();
         for (int i = 0; i < PAIRS && view.frames() > 1; i++) {
@@ -83,16 +81,10 @@ record UnexplainedChange(Host host, VideoInfo video, StepProgress progress) {
                 progress,
                 track -> covered.forEach((frame, mask) -> {
                     for (int place : List.of(view.place(frame), view.place(frame + 1))) {
-                        int found = Bisection.count(
-                                track.masks().size(), i -> track.masks().get(i).frame() < place);
-                        if (found < track.masks().size()
-                                && track.masks().get(found).frame() == place) {
-                            Box box = track.masks()
-                                    .get(found)
-                                    .mask()
-                                    .box()
-                                    .moved(-view.region().left(), -view.region().top());
-                            double scale = (double) size.width() / view.region().width();
+                        List<TrackMask> masks = track.masks();
+                        for (TrackMask shown :
+                                masks.subList(TrackMask.before(masks, place), TrackMask.before(masks, place + 1))) {
+                            Box box = shown.mask().box().moved(-region.left(), -region.top());
                             View.paint(box.scaled(scale, scale).grown(MARGIN, MARGIN), mask, 1);
                         }
                     }

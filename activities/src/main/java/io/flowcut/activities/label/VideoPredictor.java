@@ -20,22 +20,10 @@ import java.util.Map;
  * Takes a video through the steps of {@code flowcut predict} on this thread, for work that is an activity itself. The steps have the same keys as
  * in a workflow, so both give the same tracks and reuse each other's chunks.
  */
-public final class VideoPredictor {
-    private final Host host;
-    private final Networks networks;
-    private final VideoProber prober;
-    private final PipelineConfig config;
-    private final ChunkActivitiesImpl chunks;
-    private final VideoActivitiesImpl videos;
-
+public record VideoPredictor(Host host, Networks networks, VideoProber prober, PipelineConfig config) {
     /** All settings but those of the prediction have their defaults. */
     public VideoPredictor(Host host, Networks networks, VideoProber prober, PredictionConfig prediction) {
-        this.host = host;
-        this.networks = networks;
-        this.prober = prober;
-        config = Settings.with(PipelineConfig.DEFAULT, Map.of("prediction", prediction));
-        chunks = new ChunkActivitiesImpl(host, networks);
-        videos = new VideoActivitiesImpl(prober, host, networks);
+        this(host, networks, prober, Settings.with(PipelineConfig.DEFAULT, Map.of("prediction", prediction)));
     }
 
     /** The classes that the model gives. */
@@ -48,6 +36,8 @@ public final class VideoPredictor {
     }
 
     public VideoResult process(VideoInfo video, StepProgress progress) {
+        ChunkActivitiesImpl chunks = new ChunkActivitiesImpl(host, networks);
+        VideoActivitiesImpl videos = new VideoActivitiesImpl(prober, host, networks);
         VideoWork work = VideoWork.of(video.view(), config, networks);
         for (FrameRange frames : work.keys().chunks()) {
             ChunkRequest chunk = new ChunkRequest(video.view(), frames, config);

@@ -97,17 +97,7 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
                     new VideoTracks(info.source().videoId(), info.frames(), info.width(), info.height(), tracks);
             int masks = SegmentBuilder.build(all, View.of(info, store), video.shots(), matching, segments::write);
             int count = segments.count();
-            return new VideoResult(
-                    info,
-                    video.chunks(),
-                    JsonLines.store(store, tracks),
-                    segments.commit(),
-                    masks,
-                    tracks.size(),
-                    count,
-                    video.stats(),
-                    video.shots(),
-                    naming);
+            return video.with(JsonLines.store(store, tracks), segments.commit(), masks, tracks.size(), count, naming);
         }
     }
 }

@@ -83,11 +83,10 @@ final class EarlierLabels {
     private String digest() {
         MessageDigest digest = Sha256.begin();
         for (String name : FILES) {
-            Optional<InputStream> opened = files.open(root.resolve(name));
-            if (opened.isEmpty()) {
+            if (files.stat(root.resolve(name)).isEmpty()) {
                 return "";
             }
-            try (InputStream in = opened.get()) {
+            try (InputStream in = open(root.resolve(name))) {
                 in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             } catch (IOException e) {
                 throw FlowCutException.storage(root.resolve(name), "cannot be read: " + e.getMessage(), e);
@@ -107,17 +106,8 @@ final class EarlierLabels {
     }
 
     private static VideoResult with(VideoResult video, VideoResult counts, ArtifactRef tracks, ArtifactRef segments) {
-        return new VideoResult(
-                video.info(),
-                video.chunks(),
-                tracks,
-                segments,
-                counts.maskCount(),
-                counts.trackCount(),
-                counts.segmentCount(),
-                video.stats(),
-                video.shots(),
-                video.naming());
+        return video.with(
+                tracks, segments, counts.maskCount(), counts.trackCount(), counts.segmentCount(), video.naming());
     }
 
     /** Makes corrections give each kept video its counts and no masks. */
@@ -152,19 +142,7 @@ final class EarlierLabels {
         String labels = Sha256.finish(digest);
         RunManifest.of(request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
                 .write(store);
-        return new DatasetResult(
-                corrected,
-                labels,
-                staged.videos(),
-                staged.failedVideos(),
-                staged.frames(),
-                staged.masks(),
-                staged.tracks(),
-                staged.segments(),
-                staged.failures(),
-                staged.stats(),
-                staged.warnings(),
-                staged.classes().map(counts -> plus(counts, tracks)));
+        return staged.with(corrected, labels, staged.stats(), staged.classes().map(counts -> plus(counts, tracks)));
     }
 
     private static ClassCounts plus(ClassCounts counts, Map<String, Long> more) {

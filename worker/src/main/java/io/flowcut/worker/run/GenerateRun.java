@@ -44,8 +44,6 @@ public record GenerateRun(IntConsumer finished) {
     /**
      * Writes all of it.
      *
-     * @param out the output folder
-     * @param name name of the dataset
      * @throws FlowCutException of type Storage when the folder holds a run or frames already, or cannot be written
      */
     public RunSummary run(GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config) {
@@ -81,12 +79,8 @@ public record GenerateRun(IntConsumer finished) {
             outcomes.add(new VideoOutcome(outcomes.size(), Optional.of(video), Optional.empty()));
         }
         ArtifactRef recorded = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), outcomes));
-        return new DatasetAssembly(store, names)
-                .process(
-                        new AssembleRequest(name, recorded, config, output),
-                        TRUTH,
-                        folder,
-                        new CheckedTracks(storage.files(), output, store, recorded),
-                        frames -> {});
+        AssembleRequest request = new AssembleRequest(name, recorded, config, output);
+        CheckedTracks checked = new CheckedTracks(storage.files(), output, store, recorded);
+        return new DatasetAssembly(store, names).process(request, TRUTH, folder, checked, frames -> {});
     }
 }

@@ -128,13 +128,10 @@ final class InputState {
     private String state(Location place) {
         List<FileSystem.Entry> files = new ArrayList<>();
         try {
-            storage.files().stat(place).ifPresent(entry -> {
-                if (entry.folder()) {
-                    storage.files().list(place, files::add);
-                } else {
-                    files.add(entry);
-                }
-            });
+            storage.files().stat(place).ifPresent(files::add);
+            if (files.stream().anyMatch(FileSystem.Entry::folder)) {
+                storage.files().list(place, files::add);
+            }
         } catch (FlowCutException e) {
             // The workers report it, and one such video does not stop the others.
             return "unreadable";

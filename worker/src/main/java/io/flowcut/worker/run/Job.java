@@ -40,28 +40,13 @@ import org.slf4j.LoggerFactory;
  * Runs a job with a worker in this process. Labelling, assembling and training all go the same way: open the output
  * folder, the service and the store, submit a workflow, work at it and show how far it is, then publish and summarise.
  * What is special about each is said by its {@link Kind}.
+ *
+ * @param stop ends the run early when it is requested
  */
-public final class Job {
+public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listener listener, StopSignal stop) {
     private static final Logger log = LoggerFactory.getLogger(Job.class);
     private static final long LOOK_MILLISECONDS = 50;
     private static final long TICK_NANOSECONDS = TimeUnit.SECONDS.toNanos(1);
-
-    private final Supplier<TemporalService> services;
-    private final Pipeline pipeline;
-    private final Listener listener;
-    private final StopSignal stop;
-
-    /**
-     * @param services opens the service to run on
-     * @param pipeline carries out the steps
-     * @param stop ends the run early when it is requested
-     */
-    public Job(Supplier<TemporalService> services, Pipeline pipeline, Listener listener, StopSignal stop) {
-        this.services = services;
-        this.pipeline = pipeline;
-        this.listener = listener;
-        this.stop = stop;
-    }
 
     /**
      * What is special about a kind of job.
@@ -82,7 +67,6 @@ public final class Job {
      * What is open while a job runs.
      *
      * @param staging for outputs that are published when all of them are finished
-     * @param started when the job began
      * @param notes takes facts that the user should know once
      */
     public record Opened(

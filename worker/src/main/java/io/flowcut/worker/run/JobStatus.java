@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param total units in all as far as known, videos not yet opened estimated by the others; 0 while nothing is known
  * @param perSecond units finished per second, pauses left out
  * @param etaSeconds seconds to the end at this rate; negative while not known
- * @param gpu of labelling
- * @param videos of labelling
- * @param training of training
  * @param message why there is nothing more to say, or why the job failed; else empty
  * @param work how far a running step of a labelling is that {@code done} does not count yet
  */
@@ -84,7 +81,6 @@ public record JobStatus(
      * How well a training does.
      *
      * @param round number of the round at work, or whose model was kept, from 1; 0 before the first
-     * @param rounds rounds at most
      * @param loss loss of the last step; negative while not known
      * @param bestAp50 AP50 of the best model of that round, in [0, 1]; negative while not known
      * @param mlflow page of the run on the tracking server; empty while there is none

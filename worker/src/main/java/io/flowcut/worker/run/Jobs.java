@@ -41,24 +41,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The jobs of a Temporal service: labelling, assembling and training. A job's id is derived from what it is asked to do ({@link WorkflowIds}), so that two submissions of the same are one job.
+ *
+ * @param price of a worker of the GPU queue for an hour
  */
-public final class Jobs {
+public record Jobs(WorkflowClient client, double price) {
     private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
 
     /** How long a job that is started anew may take to stop; a step whose worker is gone holds it up for its heartbeat timeout. */
     private static final long CANCELLATION_MINUTES = 5;
 
-    private final WorkflowClient client;
-    private final double price;
-
     public Jobs(WorkflowClient client) {
         this(client, 0);
-    }
-
-    /** @param price of a worker of the GPU queue for an hour */
-    public Jobs(WorkflowClient client, double price) {
-        this.client = client;
-        this.price = price;
     }
 
     /** What becomes of a job that the service has under the same id. */
@@ -170,11 +163,7 @@ public final class Jobs {
         return new JobObserver(client, describe(id), price);
     }
 
-    /**
-     * How far all jobs are, the latest first. When no worker answers for one of them, the others are not asked.
-     *
-     * @param most jobs at most
-     */
+    /** How far all jobs are, the latest first. When no worker answers for one of them, the others are not asked. */
     public List<JobStatus> list(int most) {
         List<JobStatus> jobs = new ArrayList<>();
         boolean ask = true;
@@ -280,20 +269,14 @@ public final class Jobs {
     private static <T> T guarded(String trouble, String id, Supplier<T> call) {
         try {
             return call.get();
-        } catch (WorkflowNotFoundException e) {
-            throw unknown(id, e);
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                throw unknown(id, e);
-            }
-            throw refused("job " + id + " " + trouble, e);
-        } catch (WorkflowException e) {
-            throw refused("job " + id + " " + trouble, e);
+        } catch (WorkflowException | StatusRuntimeException e) {
+            boolean unknown = e instanceof WorkflowNotFoundException
+                    || (e instanceof StatusRuntimeException rpc
+                            && rpc.getStatus().getCode() == Status.Code.NOT_FOUND);
+            throw unknown
+                    ? new FlowCutException(ErrorType.SERVICE, "no job " + id + " (flowcut status lists all)", e)
+                    : refused("job " + id + " " + trouble, e);
         }
-    }
-
-    private static FlowCutException unknown(String id, RuntimeException e) {
-        return new FlowCutException(ErrorType.SERVICE, "no job " + id + " (flowcut status lists all)", e);
     }
 
     private static FlowCutException refused(String what, RuntimeException e) {

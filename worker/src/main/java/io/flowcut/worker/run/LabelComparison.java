@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 
 /** Compares the two label outputs of a self-training, each with its corrections, one video at a time. */
 public final class LabelComparison {
@@ -45,7 +44,8 @@ public final class LabelComparison {
     private record Entry(String videoId, Comparison.Counts counts, List<Integer> added, List<Integer> dropped) {}
 
     private record Labels(Location root, ArtifactRef found, CheckedTracks checked) {
-        static Labels of(CorrectedOutput output) {
+        static Labels of(FlowCutConfig config, Storage storage, Location folder) {
+            CorrectedOutput output = new CorrectedOutput(config, folder.toString(), storage);
             CorrectedOutput.Start start = output.start();
             return new Labels(output.root(), start.found(), output.corrections(start));
         }
@@ -55,10 +55,8 @@ public final class LabelComparison {
     public LabelComparison(FlowCutConfig config, Storage storage, Location output) {
         this.storage = storage;
         this.output = output;
-        first = Labels.of(new CorrectedOutput(
-                config, output.resolve(SelfTrainStage.LABEL.folder()).toString(), storage));
-        predicted = Labels.of(new CorrectedOutput(
-                config, output.resolve(SelfTrainStage.PREDICT.folder()).toString(), storage));
+        first = Labels.of(config, storage, output.resolve(SelfTrainStage.LABEL.folder()));
+        predicted = Labels.of(config, storage, output.resolve(SelfTrainStage.PREDICT.folder()));
     }
 
     /** Writes comparison.json, and beside both labels what their reviews need. */
@@ -80,22 +78,18 @@ public final class LabelComparison {
                 Iterator<VideoOutcome> others =
                         outcomes.from(0, predicted.found()).iterator();
                 while (ones.hasNext() && others.hasNext()) {
-                    Optional<VideoResult> before = ones.next().result();
-                    Optional<VideoResult> after = others.next().result();
-                    if (before.isEmpty()
-                            || after.isEmpty()
-                            || !before.get()
-                                    .info()
-                                    .digest()
-                                    .equals(after.get().info().digest())) {
+                    VideoResult before = ones.next().result().orElse(null);
+                    VideoResult after = others.next().result().orElse(null);
+                    if (before == null
+                            || after == null
+                            || !before.info().digest().equals(after.info().digest())) {
                         continue;
                     }
-                    LabelChanges changes = compare(before.get(), after.get(), frames);
-                    String id = after.get().videoId();
+                    LabelChanges changes = compare(before, after, frames);
+                    String id = after.videoId();
                     json.writePOJO(new Entry(id, changes.counts(), changes.added(), changes.dropped()));
-                    dropped.stream()
-                            .write(Json.line(ComparedTracks.Line.of(before.get(), "dropped", changes.before())));
-                    added.stream().write(Json.line(ComparedTracks.Line.of(after.get(), "added", changes.after())));
+                    dropped.stream().write(Json.line(ComparedTracks.Line.of(before, "dropped", changes.before())));
+                    added.stream().write(Json.line(ComparedTracks.Line.of(after, "added", changes.after())));
                     total = total.plus(changes.counts());
                     if (listed.size() < MOST_LISTED) {
                         listed.add(new Comparison.Video(id, changes.counts()));

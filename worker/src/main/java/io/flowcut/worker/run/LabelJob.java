@@ -39,7 +39,6 @@ import java.util.function.UnaryOperator;
  * Labels videos, by the method or by a trained model.
  *
  * @param inputs folders of frames, video files, folders of such, or manifests, on disks or in S3
- * @param name name of the dataset
  */
 public record LabelJob(List<String> inputs, String name) implements Job.Kind<LabelJob.Labelled> {
     /** A list may give each of its videos other prompts. */
@@ -53,8 +52,6 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Lab
      * A finished run, whose outputs are written.
      *
      * @param summary with the first video alone
-     * @param report where the page is
-     * @param folder the output folder
      */
     public record Labelled(RunSummary summary, String report, Location folder) {}
 
@@ -99,7 +96,7 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Lab
             Consumer<DatasetRequest> check) {
         Location folder = Location.of(RunManifest.published(output));
         KnownVideos known = known(storage, folder);
-        Found found = find(storage, config, known, progress, notes);
+        Found found = find(storage, config, known, progress, notes, videos -> List.of());
         DatasetRequest request = request(storage, found.videos(), config, output, attributes);
         check.accept(request);
         known.write(storage.files(), folder);
@@ -123,11 +120,6 @@ public record LabelJob(List<String> inputs, String name) implements Job.Kind<Lab
                 files.write(folder.resolve(OutputNames.PROMPTS), out -> out.write(Json.bytes(prompts)));
             }
         }
-    }
-
-    Found find(
-            Storage storage, PipelineConfig config, KnownVideos known, StepProgress progress, Consumer<String> notes) {
-        return find(storage, config, known, progress, notes, videos -> List.of());
     }
 
     /** @param further is given the videos of the inputs, and names others that prompts may be for; they come last */

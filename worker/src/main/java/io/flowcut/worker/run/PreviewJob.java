@@ -45,7 +45,7 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
     public Job.Submission<?, Previewed> submission(Job.Opened job) {
         PipelineConfig config = job.checkedPipeline();
         LabelJob.Found found = whole.find(
-                job.storage(), config, new KnownVideos(), job.staging().progress(), job.notes());
+                job.storage(), config, new KnownVideos(), job.staging().progress(), job.notes(), videos -> List.of());
         found.keepSummaries(job.storage().files(), Location.of(job.output()));
         List<VideoSource> all = found.videos();
         List<VideoSource> counted = spread(all, COUNTED);

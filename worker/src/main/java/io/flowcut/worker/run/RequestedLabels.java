@@ -27,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * Labels that a workflow was asked for by {@link LabelRequest}. Nobody waits for them with an open folder, as {@link Job} does:
  * each step opens what it needs. They grow in a staging folder, so that a run every night leaves the labels of the night
  * before as they were until its own are finished.
- *
- * @param config of this worker
  */
 public record RequestedLabels(Storage storage, FlowCutConfig config) {
     private static final Logger LOG = LoggerFactory.getLogger(RequestedLabels.class);
@@ -65,18 +63,11 @@ public record RequestedLabels(Storage storage, FlowCutConfig config) {
      */
     public OpenedLabels openAgain(DatasetRequest first, LabelRequest asked, PipelineConfig pipeline, String run) {
         List<VideoSource> videos = new ArrayList<>();
-        LabelJob.forEachVideo(
-                storage,
-                first,
-                video -> videos.add(
-                        pipeline.prompts().learn()
-                                ? video
-                                : new VideoSource(
-                                        video.videoId(),
-                                        video.uri(),
-                                        video.frameList(),
-                                        video.choice(),
-                                        Optional.empty())));
+        LabelJob.forEachVideo(storage, first, videos::add);
+        if (!pipeline.prompts().learn()) {
+            videos.replaceAll(video ->
+                    new VideoSource(video.videoId(), video.uri(), video.frameList(), video.choice(), Optional.empty()));
+        }
         return open(videos, asked, pipeline, run, first.searchAttributes());
     }
 

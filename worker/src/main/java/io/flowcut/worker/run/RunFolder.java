@@ -194,18 +194,15 @@ final class RunFolder implements AutoCloseable {
             Location from = Location.of(source);
             StepProgress copied = progress.tally("files copied");
             for (String output : OUTPUTS) {
-                files.stat(from.resolve(output)).ifPresent(entry -> {
-                    if (entry.folder()) {
-                        files.walk(entry.location(), file -> {
-                            files.copy(
-                                    file.location(),
-                                    place.resolve(file.location().in(from)));
-                            copied.finished(0);
-                        });
-                    } else {
-                        files.copy(entry.location(), place.resolve(output));
-                    }
-                });
+                if (files.isFolder(from.resolve(output))) {
+                    files.walk(from.resolve(output), file -> {
+                        files.copy(
+                                file.location(), place.resolve(file.location().in(from)));
+                        copied.finished(0);
+                    });
+                } else if (files.isFile(from.resolve(output))) {
+                    files.copy(from.resolve(output), place.resolve(output));
+                }
             }
         }
 

@@ -2,6 +2,7 @@ package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -28,13 +29,9 @@ import java.util.stream.Collectors;
  * Finds in the store what the labels of an output folder were made from. The store knows a run by the folder that it wrote
  * to; where that was moved or copied since, or another one took its place, the folder's run.json tells which run it was.
  */
-final class StoredLabels {
-    private final Storage storage;
-    private final ArtifactStore store;
-
+record StoredLabels(FileSystem files, ArtifactStore store) {
     StoredLabels(Storage storage) {
-        this.storage = storage;
-        store = storage.artifacts();
+        this(storage.files(), storage.artifacts());
     }
 
     /**
@@ -49,21 +46,22 @@ final class StoredLabels {
                 .filter(run -> wrote(run, summary))
                 .or(() -> RunManifest.find(store, folder).filter(run -> wrote(run, summary)))
                 .or(() -> only(run -> wrote(run, summary)))
-                .map(run -> present(run.references().get(0), new MovedVideos(storage.files(), Location.of(folder))));
+                .map(run -> present(run.references().get(0), new MovedVideos(files, Location.of(folder))));
     }
 
     /** The ids that the last run into a folder gave, for a folder that remembers none; a submitted job may have left no run.json. */
     KnownVideos videos(Location folder) {
         KnownVideos known = new KnownVideos();
-        LabelRun.find(storage.files(), folder)
-                .ifPresentOrElse(
-                        run -> run.videos().forEach(video -> known.put(video.videoId(), video.uri())),
-                        () -> RunManifest.find(store, folder.uri())
-                                .ifPresent(run -> new Outcomes(store)
-                                        .labelled(run.references().get(0))
-                                        .forEach(video -> known.put(
-                                                video.videoId(),
-                                                video.info().source().uri()))));
+        Optional<LabelRun> summary = LabelRun.find(files, folder);
+        if (summary.isPresent()) {
+            summary.get().videos().forEach(video -> known.put(video.videoId(), video.uri()));
+        } else {
+            RunManifest.find(store, folder.uri())
+                    .map(run -> new Outcomes(store).labelled(run.references().get(0)))
+                    .orElse(List.of())
+                    .forEach(video ->
+                            known.put(video.videoId(), video.info().source().uri()));
+        }
         return known;
     }
 
@@ -78,7 +76,7 @@ final class StoredLabels {
 
     private Optional<RunManifest> beside(Location folder) {
         Location file = folder.resolve(OutputNames.RUN);
-        return storage.files().read(file).flatMap(content -> RunManifest.read(file.toString(), content));
+        return files.read(file).flatMap(content -> RunManifest.read(file.toString(), content));
     }
 
     private Optional<RunManifest> only(Predicate<RunManifest> wanted) {

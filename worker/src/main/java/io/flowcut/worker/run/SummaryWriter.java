@@ -1,8 +1,8 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
@@ -40,7 +40,6 @@ import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -52,15 +51,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Writes run.json and the report beside labels that are in their place, however these came there. */
 final class SummaryWriter {
-    private static final ObjectMapper JSON = new ObjectMapper()
-            .enable(SerializationFeature.INDENT_OUTPUT)
-            .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+    private static final ObjectWriter JSON = Json.READABLE.writer().without(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
 
     private final String name;
     private final FlowCutConfig config;
@@ -74,7 +71,6 @@ final class SummaryWriter {
         this(outputs, name, config, config.pipeline().labelledBy());
     }
 
-    /** @param name name of the dataset */
     SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config, String labelledBy) {
         this.name = name;
         this.config = config;
@@ -118,8 +114,13 @@ final class SummaryWriter {
         WaitingObjects waiting = new WaitingObjects(storage.files(), folder);
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
         double seconds = Duration.between(started, ended).toMillis() / 1e3;
-        boolean prompted = StreamSupport.stream(labelled.spliterator(), false)
+        boolean prompted = Streams.stream(labelled)
                 .anyMatch(video -> video.info().source().prompts().isPresent());
+        Function<VideoResult, Video> described = video -> {
+            VideoInfo info = video.info();
+            List<FrameRange> marked = FrameRanges.with(complete.of(info), givenCompletely(info));
+            return video(video, Coverage.of(info, store).ignored(), waiting.complete(info.digest(), marked));
+        };
         return new RunSummary(
                 RunSummary.FORMAT_VERSION,
                 name,
@@ -149,14 +150,7 @@ final class SummaryWriter {
                 GpuUse.of(result.stats(), config.pipeline()),
                 warnings(result, labelled),
                 result.failures(),
-                () -> StreamSupport.stream(labelled.spliterator(), false)
-                        .map(video -> video(
-                                video,
-                                Coverage.of(video.info(), store).ignored(),
-                                waiting.complete(
-                                        video.info().digest(),
-                                        FrameRanges.with(complete.of(video.info()), givenCompletely(video.info())))))
-                        .iterator(),
+                () -> Streams.stream(labelled).map(described).iterator(),
                 new ConfigSchema().sections(config));
     }
 
@@ -180,13 +174,11 @@ final class SummaryWriter {
 
     /** A sample is of the tracks that were found, which the manifest of these labels has first. */
     private Optional<Estimate> estimate(DatasetResult result) {
+        Outcomes outcomes = new Outcomes(storage.artifacts());
         return RunManifest.find(storage.artifacts(), folder.uri())
                 .filter(run -> run.digest().equals(result.digest()))
-                .flatMap(run -> Sample.read(
-                        storage.files(),
-                        folder,
-                        new Outcomes(storage.artifacts())
-                                .labelled(run.references().get(0))))
+                .map(run -> outcomes.labelled(run.references().get(0)))
+                .flatMap(found -> Sample.read(storage.files(), folder, found))
                 .flatMap(Sample::estimate);
     }
 
@@ -204,7 +196,7 @@ final class SummaryWriter {
     }
 
     private static long idleFrames(Iterable<VideoResult> labelled) {
-        return StreamSupport.stream(labelled.spliterator(), false)
+        return Streams.stream(labelled)
                 .mapToLong(video -> video.info().footage().idleFrames())
                 .sum();
     }
@@ -249,19 +241,16 @@ final class SummaryWriter {
     }
 
     private static List<Model> models(List<StepStats> stats) {
-        List<Model> models = new ArrayList<>();
-        for (StepStats step : stats) {
-            for (ModelUse used : step.models()) {
-                models.add(new Model(
-                        step.step(),
-                        used.name(),
-                        used.sha256(),
-                        used.engine(),
-                        used.precision(),
-                        used.randomWeights()));
-            }
-        }
-        return models;
+        return stats.stream()
+                .flatMap(step -> step.models().stream()
+                        .map(used -> new Model(
+                                step.step(),
+                                used.name(),
+                                used.sha256(),
+                                used.engine(),
+                                used.precision(),
+                                used.randomWeights())))
+                .toList();
     }
 
     private static List<Step> steps(List<StepStats> stats) {

@@ -2,6 +2,7 @@ package io.flowcut.worker.run;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.activities.corrections.VideoNames;
@@ -53,11 +54,8 @@ final class TaskVideos {
         this.out = out;
         this.videos = videos;
         this.evidence = evidence;
-        names = new VideoNames(videos.entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey,
-                        video -> Location.of(video.getValue().info().source().uri())
-                                .name())));
+        names = new VideoNames(Maps.transformValues(
+                videos, video -> Location.of(video.info().source().uri()).name()));
     }
 
     /**
@@ -91,9 +89,7 @@ final class TaskVideos {
 
     private Optional<String> only(CvatTask task) {
         return video(task)
-                .or(() -> videos.keySet().stream()
-                        .filter(id -> videos.size() == 1)
-                        .findFirst());
+                .or(() -> videos.size() == 1 ? videos.keySet().stream().findFirst() : Optional.empty());
     }
 
     /** Tracks say more than a name, which cameras reuse. Videos of other names are read only where those of the name do not fit. */

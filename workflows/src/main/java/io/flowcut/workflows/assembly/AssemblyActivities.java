@@ -23,7 +23,6 @@ public interface AssemblyActivities {
      *
      * @param segments the segments, JSON lines
      * @param index the videos and where their segments stand, JSON lines
-     * @param dropped what the filters took
      * @param warnings what the user should know, at most a few lines
      * @param classes those of the label output, in the order of their numbers
      * @param read what was read of an annotated dataset, on one line; empty for a label output

@@ -7,7 +7,6 @@ import java.util.List;
 /**
  * A training dataset to be put together.
  *
- * @param name name of the dataset
  * @param labels URIs of the output folders of labelling runs, 1 to {@value #MOST_LABELS}, with any number of videos each
  * @param output URI of the folder that receives the dataset
  */

@@ -29,11 +29,6 @@ public record AssemblyResult(
         read = read == null ? List.of() : List.copyOf(read);
     }
 
-    /** Of label outputs alone. */
-    public AssemblyResult(String digest, Split train, Split val, Dropped dropped, List<String> warnings) {
-        this(digest, train, val, dropped, warnings, List.of());
-    }
-
     /**
      * One side of the split.
      *

@@ -3,6 +3,7 @@ package io.flowcut.workflows.assembly;
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
@@ -31,7 +32,7 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
         title = "Assembling the training dataset " + Markdown.code(request.name());
         status.begin(Optional.of(request.name()), false);
         ActivityStubs<AssemblyActivities> activities =
-                ActivityStubs.onCpu(AssemblyActivities.class, Duration.ofMinutes(10));
+                ActivityStubs.on(TaskQueues.CPU, AssemblyActivities.class, Duration.ofMinutes(10));
         // One more for the writing.
         total = request.labels().size() + 1;
         status.stage("select");

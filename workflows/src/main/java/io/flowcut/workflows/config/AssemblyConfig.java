@@ -39,14 +39,9 @@ public record AssemblyConfig(
         @Added
         String format)
         implements Strict {
-    public static final AssemblyConfig DEFAULT = new AssemblyConfig(4, 0.5, 0.35, 0.00002, 0, 0.1, 0);
+    public static final AssemblyConfig DEFAULT = new AssemblyConfig(4, 0.5, 0.35, 0.00002, 0, 0.1, 0, "");
 
     public AssemblyConfig {
         format = format == null ? "" : format;
-    }
-
-    public AssemblyConfig(
-            int maxGap, double minIou, double minScore, double minArea, int maxSegments, double valShare, int seed) {
-        this(maxGap, minIou, minScore, minArea, maxSegments, valShare, seed, "");
     }
 }

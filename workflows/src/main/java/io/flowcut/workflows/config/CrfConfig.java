@@ -10,10 +10,8 @@ import io.flowcut.workflows.upgrade.Strict;
  *
  * @param confidence probability that the given mask is right, at each pixel
  * @param gaussianSxy spatial deviation of the Gaussian kernel in pixels
- * @param gaussianCompat weight of the Gaussian kernel
  * @param bilateralSxy spatial deviation of the bilateral kernel in pixels
  * @param bilateralSrgb colour deviation of the bilateral kernel in grey levels
- * @param bilateralCompat weight of the bilateral kernel
  * @param minIou masks are dropped whose IoU before and after refinement is below this
  */
 @Section("crf")

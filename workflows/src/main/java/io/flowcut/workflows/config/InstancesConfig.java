@@ -2,7 +2,6 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
@@ -26,21 +25,12 @@ public record InstancesConfig(
         @Setting("whether the instance network runs on every shot, also where its sample frames show no crowd") @Added
         boolean alwaysTiled)
         implements Strict {
-    public static final InstancesConfig DEFAULT = new InstancesConfig(false, "none");
+    public static final InstancesConfig DEFAULT = new InstancesConfig(false, "none", false, false);
 
     public InstancesConfig {
         if (coarseOnly && alwaysTiled) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG, "instances.alwaysTiled: cannot be combined with instances.coarseOnly");
+            throw FlowCutException.config("instances.alwaysTiled: cannot be combined with instances.coarseOnly");
         }
-    }
-
-    public InstancesConfig(boolean movingOnly, String without, boolean coarseOnly) {
-        this(movingOnly, without, coarseOnly, false);
-    }
-
-    public InstancesConfig(boolean movingOnly, String without) {
-        this(movingOnly, without, false);
     }
 
     /** The parts that can be switched off: three stages of the foreground, and the five terms of the instance affinity. */
@@ -62,7 +52,7 @@ public record InstancesConfig(
 
     /** The settings in the keys of motion's objects, so that forcing the instance network reuses them. */
     public InstancesConfig ofMotion() {
-        return new InstancesConfig(movingOnly, without, coarseOnly);
+        return new InstancesConfig(movingOnly, without, coarseOnly, /* alwaysTiled= */ false);
     }
 
     public boolean uses(Part part) {

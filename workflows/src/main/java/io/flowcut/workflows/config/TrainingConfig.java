@@ -2,14 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.upgrade.Strict;
 
-/**
- * Everything that decides what a training computes; it travels in the request.
- *
- * @param network the model
- * @param loop optimization; its section is named after the whole
- * @param augmentation changes to the clips
- * @param rounds self-training
- */
+/** Everything that decides what a training computes; it travels in the request. */
 public record TrainingConfig(
         NetworkConfig network, TrainingLoopConfig loop, AugmentationConfig augmentation, RoundsConfig rounds)
         implements Strict {

@@ -13,7 +13,6 @@ import io.flowcut.workflows.upgrade.Strict;
  * @param schedule how the learning rate falls after the warmup: "constant" = not at all, "cosine" = as a half cosine to 0,
  *     "step" = to a tenth at 0.9 of the steps, as in the paper
  * @param clipNorm norm that the gradient of all weights is scaled down to; 0 = not
- * @param clipFrames frames of a training clip
  * @param logSteps steps between two points of the curves of the training
  * @param lossPoints points that a mask is compared on in the loss
  */

@@ -41,18 +41,12 @@ public record DatasetResult(
 
     public DatasetResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();
+        return with(outcomes, digest, all, classes);
+    }
+
+    /** The same counts for labels that were written anew. */
+    public DatasetResult with(ArtifactRef all, String labels, List<StepStats> steps, Optional<ClassCounts> named) {
         return new DatasetResult(
-                outcomes,
-                digest,
-                videos,
-                failedVideos,
-                frames,
-                masks,
-                tracks,
-                segments,
-                failures,
-                all,
-                warnings,
-                classes);
+                all, labels, videos, failedVideos, frames, masks, tracks, segments, failures, steps, warnings, named);
     }
 }

@@ -3,12 +3,11 @@ package io.flowcut.workflows.dataset;
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
-import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.WorkflowStatus.Details;
-import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
@@ -52,9 +51,6 @@ public abstract class Labelling<R> implements LabellingControls {
     /** Videos in work that the current details name. */
     private static final int MOST_SHOWN = 10;
 
-    /** A page, the recordings, and the assembly. */
-    private static final int EVENTS_AT_THE_END = 6 * HistoryBudget.EVENTS_PER_ACTIVITY;
-
     private final WorkflowStatus status = new WorkflowStatus(this::details);
     private final Map<String, VideoEnd> ends = new HashMap<>();
     private final Deque<FailedVideo> latestFailures = new ArrayDeque<>();
@@ -97,8 +93,9 @@ public abstract class Labelling<R> implements LabellingControls {
     }
 
     private DatasetResult label(DatasetRequest request) {
+        Duration heartbeat = Duration.ofSeconds(request.config().chunk().heartbeatTimeout());
         ActivityStubs<DatasetActivities> activities =
-                activities(DatasetActivities.class, request.config().chunk());
+                ActivityStubs.on(TaskQueues.CPU, DatasetActivities.class, heartbeat);
         total = request.videos();
         left = total;
         request.resumeFrom().ifPresent(this::restore);
@@ -125,18 +122,13 @@ public abstract class Labelling<R> implements LabellingControls {
                     .recordOutcomes(new OutcomesRequest(Optional.empty(), List.of())));
         }
         if (request.config().classes().clusters() > 0) {
-            outcomes = Optional.of(
-                    activities(ClassActivities.class, request.config().chunk())
-                            .to("Cluster the tracks of all videos")
-                            .clusterTracks(new ClassActivities.ClusterRequest(outcomes.get(), request.config())));
+            outcomes = Optional.of(ActivityStubs.on(TaskQueues.CPU, ClassActivities.class, heartbeat)
+                    .to("Cluster the tracks of all videos")
+                    .clusterTracks(new ClassActivities.ClusterRequest(outcomes.get(), request.config())));
         }
         return activities
                 .to("Write annotations.json and segments.json")
                 .assemble(new AssembleRequest(request.name(), outcomes.get(), request.config(), request.output()));
-    }
-
-    private static <A> ActivityStubs<A> activities(Class<A> type, ChunkConfig chunk) {
-        return ActivityStubs.onCpu(type, Duration.ofSeconds(chunk.heartbeatTimeout()));
     }
 
     /** Labels as many videos as the history of this run holds. */
@@ -145,8 +137,7 @@ public abstract class Labelling<R> implements LabellingControls {
         pages = Optional.of(manifest);
         int size = Math.min(request.config().dataset().pageSize(), LARGEST_PAGE);
         PagedVideos videos = new PagedVideos(activities, manifest, retryOf, next, left - carried.size(), size);
-        VideoWindow running = new VideoWindow(
-                request, activities, status, outcome -> note(outcome, request), ends, EVENTS_AT_THE_END);
+        VideoWindow running = new VideoWindow(request, activities, status, outcome -> note(outcome, request), ends);
         window = Optional.of(running);
         List<VideoOutcome> labelled = running.run(carried, videos);
         next = videos.position();

@@ -20,7 +20,6 @@ final class PagedVideos {
     private int next;
 
     /**
-     * @param pages the manifest, split
      * @param retryOf outcomes of which the failed videos are wanted; empty: all videos are
      * @param next first position that may be taken
      * @param left videos of the pass that were not taken yet

@@ -50,6 +50,9 @@ final class VideoWindow {
     /** A signal to a video, and its delivery. */
     private static final int EVENTS_TO_ASK = 2;
 
+    /** What comes after the videos: a page, the recordings, and the assembly. */
+    private static final int EVENTS_AT_THE_END = 6 * HistoryBudget.EVENTS_PER_ACTIVITY;
+
     /** How often a video is labelled whose stored tracks were lost, or that somebody terminated. */
     private static final int MOST_ATTEMPTS = 3;
 
@@ -66,7 +69,6 @@ final class VideoWindow {
     private final WorkflowStatus status;
     private final Consumer<VideoOutcome> onOutcome;
     private final ChildVideos children;
-    private final int eventsAtTheEnd;
 
     private final Map<Integer, VideoOutcome> outcomes = new TreeMap<>();
     private final Map<Integer, Video> inWork = new LinkedHashMap<>();
@@ -80,21 +82,18 @@ final class VideoWindow {
     /**
      * @param onOutcome told of every outcome at once; a {@link TemporalFailure} from it ends the window
      * @param ends what videos have reported, by their ids
-     * @param eventsAtTheEnd events of the history to keep free for what comes after the videos
      */
     VideoWindow(
             DatasetRequest request,
             ActivityStubs<DatasetActivities> activities,
             WorkflowStatus status,
             Consumer<VideoOutcome> onOutcome,
-            Map<String, VideoEnd> ends,
-            int eventsAtTheEnd) {
+            Map<String, VideoEnd> ends) {
         this.request = request;
         this.activities = activities;
         this.status = status;
         this.onOutcome = onOutcome;
         children = new ChildVideos(request, ends);
-        this.eventsAtTheEnd = eventsAtTheEnd;
     }
 
     List<RunningVideo> running() {
@@ -205,22 +204,26 @@ final class VideoWindow {
             VideoOutcome outcome = end.result().isPresent()
                     ? export(video, end.result().get())
                     : failed(video, end.failure().orElseThrow());
-            Optional<FailureCause> cause =
-                    outcome.failure().map(failed -> new FailureCause(failed.errorType(), failed.message()));
-            boolean tracksLost = end.result().isPresent()
-                    && cause.isPresent()
-                    && cause.get().type().equals(ErrorType.LOST_ARTIFACT.typeName());
-            if (attempt == MOST_ATTEMPTS || !(tracksLost || cause.equals(Optional.of(ChildVideos.TERMINATED)))) {
+            FailureCause cause = outcome.failure()
+                    .map(failed -> new FailureCause(failed.errorType(), failed.message()))
+                    .orElse(null);
+            if (cause == null || attempt == MOST_ATTEMPTS || !mayRecover(end, cause)) {
                 finish(outcome);
                 return;
             }
-            LOG.warn("{}: {}; it is labelled again", end.videoId(), cause.get().message());
+            LOG.warn("{}: {}; it is labelled again", end.videoId(), cause.message());
             Workflow.sleep(CLOSING);
             if (full) {
                 return;
             }
             video.started = false;
         }
+    }
+
+    /** Whether its stored tracks were lost, or somebody terminated it. */
+    private static boolean mayRecover(VideoEnd end, FailureCause cause) {
+        return cause.equals(ChildVideos.TERMINATED)
+                || (end.result().isPresent() && cause.type().equals(ErrorType.LOST_ARTIFACT.typeName()));
     }
 
     private static VideoOutcome failed(Video video, FailureCause cause) {
@@ -294,7 +297,7 @@ final class VideoWindow {
 
     /** Whether the history has room for so many events besides those that what is in work can still add. */
     private boolean hasRoom(int events) {
-        int needed = eventsAtTheEnd + events + exports * HistoryBudget.EVENTS_PER_ACTIVITY;
+        int needed = EVENTS_AT_THE_END + events + exports * HistoryBudget.EVENTS_PER_ACTIVITY;
         for (Video video : inWork.values()) {
             needed += (video.started ? 0 : EVENTS_TO_START) + (video.end().isPresent() ? 0 : EVENTS_TO_END);
         }

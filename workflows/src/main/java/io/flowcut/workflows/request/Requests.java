@@ -1,6 +1,7 @@
 package io.flowcut.workflows.request;
 
 import io.flowcut.workflows.ActivityStubs;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.error.FailureCause;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.ApplicationFailure;
@@ -14,7 +15,7 @@ final class Requests {
     private Requests() {}
 
     static <A> ActivityStubs<A> activities(Class<A> type) {
-        return ActivityStubs.onCpu(type, Duration.ofMinutes(1));
+        return ActivityStubs.on(TaskQueues.CPU, type, Duration.ofMinutes(1));
     }
 
     /**

@@ -8,16 +8,10 @@ import java.util.Optional;
  * A finished round.
  *
  * @param round number of the round, from 1
- * @param data what it was trained on
  * @param startedMillis when it began, in milliseconds since 1970
- * @param endedMillis when it ended
- * @param steps steps that were done
  * @param early whether it ended before its last step, for validation did not get better
  * @param setbacks how often the loss was not finite
- * @param model its best model
- * @param last metrics of the last validation
  * @param curve the last checkpoint, which leads to the curve of the losses
- * @param report the last step
  * @param counts whether it is better than every round before
  */
 @JsonIgnoreProperties(ignoreUnknown = true)

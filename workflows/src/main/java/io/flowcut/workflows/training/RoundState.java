@@ -14,10 +14,7 @@ import java.util.Optional;
  * @param checkpoint what the next step starts from; empty at the beginning
  * @param rateScale factor of the learning rate, halved each time that the loss was not finite
  * @param setbacks how often that happened
- * @param last metrics of the last validation
- * @param best the best model so far
  * @param stale validations since the best one
- * @param report the last step
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RoundState(

@@ -1,6 +1,7 @@
 package io.flowcut.workflows.training;
 
 import io.flowcut.workflows.ActivityStubs;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.TrainingLoopConfig;
@@ -39,7 +40,6 @@ final class RoundTraining {
     private RoundState state;
     private Optional<CancellationScope> leg = Optional.empty();
 
-    /** @param legDone is called after each leg */
     RoundTraining(
             TrainingRequest request,
             TrainingData data,
@@ -64,11 +64,6 @@ final class RoundTraining {
         return data;
     }
 
-    /** Steps of a round that does not end early. */
-    int steps() {
-        return loop.steps();
-    }
-
     /** Ends the leg at work, which keeps a checkpoint; called when the workflow is paused. */
     void interrupt() {
         leg.ifPresent(CancellationScope::cancel);
@@ -90,7 +85,7 @@ final class RoundTraining {
     }
 
     /** Whether validation has not become better for too long. */
-    boolean early() {
+    private boolean early() {
         return loop.patience() > 0 && state.stale() >= loop.patience();
     }
 
@@ -125,18 +120,15 @@ final class RoundTraining {
         status.awaitRunning();
         // A leg of no steps exports the model of a checkpoint that was kept before it could be judged.
         long until = waitsForJudgement() ? state.step() : nextStop();
-        Optional<LegResult> result = runLeg(until);
-        if (result.isEmpty()) {
-            return;
-        }
-        state = result.get().state();
-        legDone.run();
-        Optional<String> trouble = result.get().trouble();
-        if (trouble.isPresent()) {
-            setBack(trouble.get());
-        } else if (result.get().model().isPresent()) {
-            judge(new TrainedModel(state.step(), result.get().model().get(), Optional.empty()));
-        }
+        runLeg(until).ifPresent(result -> {
+            state = result.state();
+            legDone.run();
+            if (result.trouble().isPresent()) {
+                setBack(result.trouble().get());
+            } else {
+                result.model().ifPresent(this::judge);
+            }
+        });
     }
 
     /** A leg in a scope of its own; empty when it was cancelled before it did anything, for a pause. */
@@ -174,16 +166,15 @@ final class RoundTraining {
         LOG.warn("{}; goes on from step {} with {} of the learning rate", trouble, state.step(), state.rateScale());
     }
 
-    private void judge(TrainedModel model) {
-        if (data.validationSegments() == 0) {
-            state = state.judged(model);
-            return;
+    private void judge(ArtifactRef model) {
+        Optional<Validation> metrics = Optional.empty();
+        if (data.validationSegments() > 0) {
+            status.stage("validate");
+            status.awaitRunning();
+            metrics = Optional.of(activities
+                    .to("Validate the model of step " + state.step())
+                    .validateModel(new ValidationRequest(data, request.config(), model, state.step())));
         }
-        status.stage("validate");
-        status.awaitRunning();
-        Validation metrics = activities
-                .to("Validate the model of step " + model.step())
-                .validateModel(new ValidationRequest(data, request.config(), model.files(), model.step()));
-        state = state.judged(new TrainedModel(model.step(), model.files(), Optional.of(metrics)));
+        state = state.judged(new TrainedModel(state.step(), model, metrics));
     }
 }

@@ -7,7 +7,6 @@ import java.util.Optional;
 /**
  * A model that training made.
  *
- * @param step steps that it was trained for
  * @param files list of the model's files in the store
  * @param validation its metrics; empty when the dataset keeps nothing for validation
  */

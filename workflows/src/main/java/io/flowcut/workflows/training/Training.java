@@ -108,7 +108,8 @@ public abstract class Training implements TrainingControls {
                 status.awaitRunning();
                 continueAsNew(soFar());
             }
-            RoundResult result = result(data, rounds);
+            RoundResult result =
+                    result(data, rounds.state(), request.config().loop().steps());
             finished.add(result);
             if (!result.counts() || finished.size() >= request.config().rounds().count()) {
                 return publish(request, state.first());
@@ -132,9 +133,9 @@ public abstract class Training implements TrainingControls {
         status.awaitRunning();
         TrainingData data = cpu.to("Open the dataset").openData(new DataRequest(request.dataset(), request.config()));
         if (request.config().rounds().count() > 1 && data.validationSegments() == 0) {
-            throw ErrorType.toFailure(new FlowCutException(
-                    ErrorType.BAD_INPUT,
-                    request.dataset() + ": keeps nothing for validation, and rounds.count is "
+            throw ErrorType.toFailure(FlowCutException.badInput(
+                    request.dataset(),
+                    "keeps nothing for validation, and rounds.count is "
                             + request.config().rounds().count()
                             + "; a further round counts only if validation becomes better"));
         }
@@ -180,17 +181,14 @@ public abstract class Training implements TrainingControls {
 
     /** The workflow leads to the run, as the run does to the workflow. */
     private void noteRun(Tracked told) {
-        told.runUrl().ifPresent(url -> {
-            if (!runUrl.equals(told.runUrl())) {
-                runUrl = told.runUrl();
-                Workflow.upsertMemo(Map.of(RUN_MEMO, url));
-                status.show();
-            }
-        });
+        if (told.runUrl().isPresent() && !runUrl.equals(told.runUrl())) {
+            runUrl = told.runUrl();
+            Workflow.upsertMemo(Map.of(RUN_MEMO, runUrl.get()));
+            status.show();
+        }
     }
 
-    private RoundResult result(TrainingData data, RoundTraining rounds) {
-        RoundState state = rounds.state();
+    private RoundResult result(TrainingData data, RoundState state, int steps) {
         TrainedModel model = state.best().orElseThrow();
         boolean counts = model.betterThan(best().map(RoundResult::model));
         return new RoundResult(
@@ -199,7 +197,7 @@ public abstract class Training implements TrainingControls {
                 state.startedMillis(),
                 Workflow.currentTimeMillis(),
                 state.step(),
-                state.step() < rounds.steps(),
+                state.step() < steps,
                 state.setbacks(),
                 model,
                 state.last(),

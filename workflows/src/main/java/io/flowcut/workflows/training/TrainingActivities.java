@@ -44,8 +44,6 @@ public interface TrainingActivities {
     /**
      * Details of the heartbeats of {@link #trainLeg}.
      *
-     * @param step the last finished step
-     * @param checkpoint the last checkpoint
      * @param report the last finished step with its losses
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -57,7 +55,6 @@ public interface TrainingActivities {
     /**
      * Labels of a trained model for the next round.
      *
-     * @param data what the model was trained on
      * @param round number of the round that they are for
      * @param output URI of the folder that receives them
      */

@@ -7,9 +7,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
  *
  * @param uri URI of its folder
  * @param digest SHA-256 over its files
- * @param name name of the dataset
  * @param segments segments to train on, at least 1
- * @param validationSegments segments that are kept for validation
  * @param validationDigest SHA-256 over what is kept for validation; metrics on the same one can be compared
  */
 @JsonIgnoreProperties(ignoreUnknown = true)

@@ -8,7 +8,6 @@ import java.util.Optional;
 /**
  * A model to be trained.
  *
- * @param name name of the training
  * @param dataset URI of the folder of a training dataset
  * @param output URI of the folder that receives the model
  * @param registerAs name of the model in MLflow's registry; empty: it is not registered
@@ -36,8 +35,6 @@ public record TrainingRequest(
      * @param begunMillis start of the training, in milliseconds since 1970
      * @param first the dataset of the first round
      * @param data the dataset of the round at work
-     * @param round the round at work
-     * @param finished rounds that are done
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record TrainingState(

@@ -8,11 +8,9 @@ import java.util.Optional;
  * A finished training.
  *
  * @param data the dataset of the first round
- * @param rounds every round
  * @param best number of the round whose model was kept, from 1
  * @param modelUri URI of the folder with the model
  * @param runUrl page of the run on the tracking server
- * @param warnings what the user should know
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record TrainingResult(

@@ -1,21 +1,29 @@
 package io.flowcut.workflows.video;
 
 import io.flowcut.workflows.ActivityStubs;
+import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
 import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
+import io.temporal.failure.TemporalFailure;
+import io.temporal.workflow.Async;
+import io.temporal.workflow.CancellationScope;
+import io.temporal.workflow.Promise;
+import io.temporal.workflow.Workflow;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes all chunks of a video through some of their steps. What is stored already is looked up for many chunks at a time, and
- * needs no accelerator.
+ * needs no accelerator. Each missing chunk is a coroutine that has one activity in work at most.
  */
 final class ChunkPass {
     /** Chunks that are looked up at a time. */
@@ -34,12 +42,10 @@ final class ChunkPass {
     private List<DeclaredStage> stages = List.of();
     private Optional<PipelineConfig> better = Optional.empty();
     private int lookedUpTo;
+    private @Nullable TemporalFailure failure;
+    private int inWork;
 
-    /**
-     * @param from where the pass begins
-     * @param cut how the video is cut for this pass
-     * @param steps the steps of this pass
-     */
+    /** @param cut how the video is cut for this pass */
     ChunkPass(
             VideoCheckpoint from,
             PipelineConfig config,
@@ -81,16 +87,60 @@ final class ChunkPass {
     }
 
     /**
-     * Works on the chunks that are missing.
+     * Works on the chunks that are missing. Those that were begun are always finished, or cancelled and waited for when one of them fails.
      *
      * @return the first chunk that was not begun, because the history is full; the number of chunks when all are done
      */
     int run(Work work) {
-        return new ChunkWindow(chunks(), cut.parallelism()).run(first, this::isMissing, chunk -> {
-            work.run(new ChunkRequest(info, frames(chunk), config), stages, progress::note);
-            progress.passed(chunk);
-            status.show();
-        });
+        List<Promise<Void>> coroutines = new ArrayList<>();
+        int[] next = {first};
+        CancellationScope scope = Workflow.newCancellationScope(() -> guard(() -> next[0] = start(work, coroutines)));
+        scope.run();
+        if (failure != null) {
+            scope.cancel("a step of another chunk failed");
+        }
+        coroutines.forEach(Promise::get);
+        CancellationScope.throwCanceled();
+        if (failure != null) {
+            throw failure;
+        }
+        return next[0];
+    }
+
+    /** Starts a coroutine for each chunk that needs work, and returns when all are through or one failed. */
+    private int start(Work work, List<Promise<Void>> coroutines) {
+        int chunk = first;
+        while (chunk < chunks() && failure == null && (chunk == first || hasRoom())) {
+            int next = chunk++;
+            if (isMissing(next)) {
+                inWork++;
+                coroutines.add(Async.procedure(() -> guard(() -> {
+                    work.run(new ChunkRequest(info, frames(next), config), stages, progress::note);
+                    progress.passed(next);
+                    status.show();
+                    inWork--;
+                })));
+                Workflow.await(() -> failure != null || inWork < cut.parallelism());
+            }
+        }
+        Workflow.await(() -> failure != null || inWork == 0);
+        return chunk;
+    }
+
+    /** Whether the history has room for one more chunk, one more search for missing ones, and the matching. */
+    private boolean hasRoom() {
+        return HistoryBudget.allows(HistoryBudget.EVENTS_PER_ACTIVITY * (2 + HostRun.MOST_ACTIVITIES * (inWork + 1)));
+    }
+
+    /** The first failure ends the others, which then fail as cancelled. */
+    private void guard(Runnable body) {
+        try {
+            body.run();
+        } catch (TemporalFailure e) {
+            if (failure == null) {
+                failure = e;
+            }
+        }
     }
 
     private FrameRange frames(int chunk) {

@@ -23,7 +23,6 @@ final class ChunkProgress {
     private long stepFrames;
 
     /**
-     * @param from where the pass begins
      * @param cut how the video is cut for this pass; steps are counted by the chunks of the settings all the same
      * @param pass the steps of this pass; all chunks have passed the ones before them
      */

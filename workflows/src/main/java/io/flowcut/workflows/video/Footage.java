@@ -9,7 +9,6 @@ import java.util.List;
  * original.
  *
  * @param region the rectangle that is worked on: the region that the user chose, without bars
- * @param bars whether bars were cropped
  * @param overlays the first of the overlays that are ignored
  * @param stride the mean number of frames that share their masks because they show slow motion; else 1
  * @param idleFrames frames that have the masks of an earlier one because only noise has changed since

@@ -1,7 +1,5 @@
 package io.flowcut.workflows.video;
 
-import static io.flowcut.workflows.video.VideoStubs.summary;
-
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.TaskQueues;
@@ -17,6 +15,7 @@ import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.TimeoutFailure;
 import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.Workflow;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,70 +37,93 @@ final class HostRun {
     /** How often a chunk is begun: one that ends every host is to blame itself. */
     private static final int MOST_STARTS = 10;
 
-    private final VideoStubs stubs;
+    /**
+     * How long a step waits for a host that has a slot for every one: longer, and the host is gone. A busy host begins the
+     * step, which then waits for its processors.
+     */
+    private static final Duration HOST_GONE = Duration.ofSeconds(15);
+
+    private final ChunkRequest chunk;
     private final WorkflowStatus status;
     private final Consumer<StepStats> stats;
 
     /**
+     * @param chunk a chunk, a window or the whole video
      * @param status a pause holds back what has not begun
      * @param stats told of every step, also of those that were done in vain
      */
-    HostRun(VideoStubs stubs, WorkflowStatus status, Consumer<StepStats> stats) {
-        this.stubs = stubs;
+    HostRun(ChunkRequest chunk, WorkflowStatus status, Consumer<StepStats> stats) {
+        this.chunk = chunk;
         this.status = status;
         this.stats = stats;
     }
 
     /** The steps before objects are found. */
-    void process(ChunkRequest chunk, List<DeclaredStage> stages) {
+    void process(List<DeclaredStage> stages) {
         run(
-                chunk,
                 (queues, done) -> {
-                    runSteps(chunk, step -> queues.apply(chunk.config().plan().queue(step)), done);
-                    stages.forEach(stage -> done.accept(runStage(stage, chunk, queues)));
+                    runSteps(step -> queues.apply(queue(step)), done);
+                    stages.forEach(stage -> done.accept(runStage(stage, chunk, queues.apply(stage.queue()))));
                 },
                 e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()),
                 stats);
     }
 
     /** Masks by SAM. They read the store alone, and what that has lost no other host has. */
-    void segment(ChunkRequest window) {
-        runSingle(
-                window,
-                Step.CRF.label(),
-                queues -> stubs.outlining(queues.apply(window.config().plan().queue(Step.CRF)))
-                        .to(summary("Segment with SAM", window))
-                        .refineMasks(window));
+    void segment() {
+        runSingle(Step.CRF.label(), queue(Step.CRF), this::refine);
+    }
+
+    private StepStats refine(String queue) {
+        return anyHost(VideoActivities.class, queue, chunk.config())
+                .to(summary("Segment with SAM", chunk))
+                .refineMasks(chunk);
     }
 
     /** The whole video on one host. Another one goes on with the part that was not stored. */
-    void followPrompts(ChunkRequest video) {
+    void followPrompts() {
         runSingle(
-                video,
                 Step.PROMPTS.label(),
-                queues -> stubs.anyHost(queues.apply(video.config().plan().queue(Step.PROMPTS)))
-                        .to("Follow the prompts")
-                        .followPrompts(video));
+                queue(Step.PROMPTS),
+                queue -> anyHost(queue).to("Follow the prompts").followPrompts(chunk));
     }
 
     /** A stage on the whole video, which goes on in the same way. */
-    void process(DeclaredStage stage, ChunkRequest video) {
-        runSingle(video, stage.name(), queues -> runStage(stage, video.ofView(), queues));
+    void process(DeclaredStage stage) {
+        runSingle(stage.name(), stage.queue(), queue -> runStage(stage, chunk.ofView(), queue));
     }
 
-    /** One activity that reads the store alone. All its work counts under this name. */
-    private void runSingle(ChunkRequest frames, String name, Function<UnaryOperator<String>, StepStats> activity) {
+    /** One activity that reads the store alone, given its queue. All its work counts under this name. */
+    private void runSingle(String name, String planned, Function<String, StepStats> activity) {
         run(
-                frames,
-                (queues, done) -> done.accept(activity.apply(queues)),
+                (queues, done) -> done.accept(activity.apply(queues.apply(planned))),
                 HostRun::isHostLost,
                 step -> stats.accept(step.as(name)));
     }
 
-    private StepStats runStage(DeclaredStage stage, ChunkRequest frames, UnaryOperator<String> queues) {
-        return stubs.anyHost(queues.apply(stage.queue()))
+    private StepStats runStage(DeclaredStage stage, ChunkRequest frames, String queue) {
+        return anyHost(queue)
                 .to(summary("Run the stage " + stage.name(), frames))
                 .runStage(stage, frames);
+    }
+
+    private String queue(Step step) {
+        return chunk.config().plan().queue(step);
+    }
+
+    /** Any host that polls the queue. */
+    static <A> ActivityStubs<A> anyHost(Class<A> type, String queue, PipelineConfig config) {
+        return ActivityStubs.on(queue, type, Duration.ofSeconds(config.chunk().heartbeatTimeout()))
+                .with(options -> options.setRetryOptions(RetryPolicy.ON_HOST));
+    }
+
+    private ActivityStubs<ChunkActivities> anyHost(String queue) {
+        return anyHost(ChunkActivities.class, queue, chunk.config());
+    }
+
+    static String summary(String step, ChunkRequest chunk) {
+        return step + ", frames " + chunk.frames().first() + " to "
+                + (chunk.frames().end() - 1);
     }
 
     /**
@@ -109,7 +131,6 @@ final class HostRun {
      * @param again whether another host may do better, also for what was lost from a scratch folder
      */
     private void run(
-            ChunkRequest chunk,
             BiConsumer<UnaryOperator<String>, Consumer<StepStats>> steps,
             Predicate<ActivityFailure> again,
             Consumer<StepStats> noted) {
@@ -139,8 +160,8 @@ final class HostRun {
     }
 
     /** @param queues task queue of the hosts that may begin a step */
-    private void runSteps(ChunkRequest chunk, Function<Step, String> queues, Consumer<StepStats> done) {
-        ActivityStubs<ChunkActivities> host = stubs.anyHost(queues.apply(Step.FLOW));
+    private void runSteps(Function<Step, String> queues, Consumer<StepStats> done) {
+        ActivityStubs<ChunkActivities> host = anyHost(queues.apply(Step.FLOW));
         for (Step step : chunk.config().plan().onHost()) {
             switch (step) {
                 case FLOW -> {
@@ -150,8 +171,8 @@ final class HostRun {
                     flow.tokens().ifPresent(done);
                     // A trained model reads no flow, so it need not follow flow to a host without a GPU.
                     host = queues.apply(Step.FLOW).equals(TaskQueues.CPU)
-                            ? stubs.anyHost(queues.apply(Step.PREDICT))
-                            : stubs.host(flow.queue());
+                            ? anyHost(queues.apply(Step.PREDICT))
+                            : anyHost(flow.queue()).with(options -> options.setScheduleToStartTimeout(HOST_GONE));
                 }
                 case FEATURES ->
                     done.accept(host.to(summary("Extract features", chunk)).extractFeatures(chunk));
@@ -161,7 +182,7 @@ final class HostRun {
                 case PREDICT ->
                     done.accept(host.to(summary("Run inference", chunk)).predictMasks(chunk));
                 case DETECT ->
-                    done.accept(stubs.anyHost(queues.apply(step))
+                    done.accept(anyHost(queues.apply(step))
                             .to(summary("Detect objects", chunk))
                             .detectObjects(chunk));
                 default -> throw new IllegalStateException(step + " is no step on a host");

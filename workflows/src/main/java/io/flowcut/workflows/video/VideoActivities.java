@@ -49,7 +49,6 @@ public interface VideoActivities {
      * @param chunks list of what the tracks were made from, which is to be kept with them
      * @param tracks tracks of the video with their masks: the input of the dataset step
      * @param segments two-frame or longer segments for training
-     * @param maskCount masks over all frames
      * @param naming present where a trained model gave the tracks classes
      * @param described the video, where labelling has found out more about it than the probe
      */

@@ -12,9 +12,6 @@ import java.util.Optional;
 /**
  * How a {@link VideoWorkflow} ended: exactly one of the two is present.
  *
- * @param videoId the video
- * @param result what came out
- * @param failure why nothing did
  * @param gpu what it has taken of the GPU queue's workers
  * @param job as in its {@link VideoRequest}
  */

@@ -11,11 +11,9 @@ import java.util.stream.Stream;
 /**
  * What the probe found out about a video.
  *
- * @param source the video that was probed
  * @param digest SHA-256 over the content of the video, 64 hexadecimal digits
  * @param frames number of frames, at least 1
  * @param index frame names and time stamps, as the video package writes them
- * @param warnings oddities that the user should know of
  * @param distinct the frames and pixels that are worked on; empty where these are all, as they are
  * @param detected what is labelled of it, and what was detected; empty for plain footage
  * @param probeSeconds the time of the probe, in its answer to the workflow; 0 everywhere else

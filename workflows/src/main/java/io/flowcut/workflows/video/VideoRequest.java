@@ -35,12 +35,7 @@ public record VideoRequest(
         return config.with(video.prompts());
     }
 
-    /** The same request, to go on from a checkpoint. */
-    public VideoRequest resumingFrom(VideoCheckpoint checkpoint) {
-        return with(config, Optional.of(checkpoint));
-    }
-
-    /** The same request with other settings, for the next run of the workflow. */
+    /** The request of the next run of the workflow. */
     VideoRequest with(PipelineConfig other, Optional<VideoCheckpoint> from) {
         return new VideoRequest(video, other, dataset, searchAttributes, from, restarts, reportTo, job);
     }

@@ -41,6 +41,12 @@ public record VideoResult(
                 info.at(uri), chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, shots, naming);
     }
 
+    /** The same video with other tracks, and the segments that these make. */
+    public VideoResult with(
+            ArtifactRef newTracks, ArtifactRef pairs, int masks, int count, int pairCount, Optional<Naming> named) {
+        return new VideoResult(info, chunks, newTracks, pairs, masks, count, pairCount, stats, shots, named);
+    }
+
     /** The same after one more step. */
     public VideoResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();

@@ -132,9 +132,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
 
     private VideoResult label(VideoRequest request) {
         PipelineConfig config = request.ofVideo();
-        VideoStubs stubs = new VideoStubs(config.chunk());
-        VideoCheckpoint state =
-                request.resumeFrom().isPresent() ? request.resumeFrom().get() : probe(request, stubs);
+        VideoCheckpoint state = request.resumeFrom().orElseGet(() -> probe(request));
         VideoInfo info = state.info();
         status.resumeClock(state.startedMillis());
         frames = info.view().frames();
@@ -143,76 +141,69 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         ChunkRequest all = new ChunkRequest(info, new FrameRange(0, info.frames()), config);
         if (!state.objectsFound()) {
             if (config.plan().needsFlow()) {
-                state = pass(
-                        request,
-                        state,
-                        config.plan().onHost(),
-                        length -> config.chunk(),
-                        stubs,
-                        (chunk, stages, done) -> new HostRun(stubs, status, done).process(chunk, stages));
+                ChunkPass.Work onHost = (chunk, stages, done) -> new HostRun(chunk, status, done).process(stages);
+                state = pass(request, state, config.plan().onHost(), length -> config.chunk(), onHost);
             }
             status.stage("objects");
             status.awaitRunning();
-            ObjectsFound found = stubs.video()
+            ObjectsFound found = onCpu(config)
                     .to(config.plan().proposesInWholeVideo() ? "Find the shots and their instances" : "Find the shots")
                     .findObjects(all);
             List<StepStats> followed = new ArrayList<>();
             if (found.promptsToFollow()) {
-                new HostRun(stubs, status, followed::add).followPrompts(all);
+                new HostRun(all, status, followed::add).followPrompts();
             }
             // An older worker may have passed over them, and matching then catches up.
             if (!found.stages().isEmpty() && Workflow.getVersion("declared stages", Workflow.DEFAULT_VERSION, 1) == 1) {
-                found.stages().forEach(stage -> new HostRun(stubs, status, followed::add).process(stage, all));
+                found.stages().forEach(new HostRun(all, status, followed::add)::process);
             }
             state = state.with(found, followed);
         }
         if (config.plan().needsFlow()) {
             status.stage("masks");
-            state = refine(request, state, stubs);
+            state = refine(request, state);
         }
 
         searched = frames;
         status.stage("matching");
         status.awaitRunning();
-        MatchingResult matching = stubs.video().to("Match masks into tracks").matchMasks(all);
+        MatchingResult matching = onCpu(config).to("Match masks into tracks").matchMasks(all);
         List<StepStats> stats = new ArrayList<>(state.stats());
         stats.add(matching.stats());
         VideoResult matched = matching.of(info, stats, state.shots());
-        return config.plan().steps().contains(Step.CLASSES) ? name(matched, config, stubs) : matched;
+        return config.plan().steps().contains(Step.CLASSES) ? name(matched, config) : matched;
     }
 
-    private VideoResult name(VideoResult video, PipelineConfig config, VideoStubs stubs) {
+    private VideoResult name(VideoResult video, PipelineConfig config) {
         status.stage("classes");
         status.awaitRunning();
-        ActivityStubs<ClassActivities> cpu = stubs.classes(config.plan().queue(Step.CLASSES));
+        // A lost worker costs only the tracks that it had not stored, so the steps are retried as usual.
+        ActivityStubs<ClassActivities> cpu =
+                stubs(ClassActivities.class, config.plan().queue(Step.CLASSES), config);
         NamingRequest request = new NamingRequest(video, config);
         int reused = video.trackCount() > 0 ? video.info().view().frames() : 0;
         StepStats embedded = cpu.to("Look up the embeddings of the tracks").hasEmbeddings(request)
                 ? new StepStats(Step.EMBEDDINGS.label(), 0, reused, 0)
-                : stubs.classes(config.plan().queue(Step.EMBEDDINGS))
+                : stubs(ClassActivities.class, config.plan().queue(Step.EMBEDDINGS), config)
                         .to("Embed the tracks and the classes")
                         .embedTracks(request);
         status.awaitRunning();
         return cpu.to("Name the tracks").nameTracks(new NamingRequest(video.after(embedded), config));
     }
 
-    private VideoCheckpoint refine(VideoRequest request, VideoCheckpoint from, VideoStubs stubs) {
+    private VideoCheckpoint refine(VideoRequest request, VideoCheckpoint from) {
         PipelineConfig config = request.ofVideo();
         if (config.plan().queue(Step.CRF).equals(TaskQueues.GPU)
                 && Workflow.getVersion("stretches", Workflow.DEFAULT_VERSION, 1) == 1) {
-            return pass(
-                    request,
-                    from,
-                    List.of(Step.CRF),
-                    config.plan()::windows,
-                    stubs,
-                    (window, stages, done) -> new HostRun(stubs, status, done).segment(window));
+            ChunkPass.Work bySam = (window, stages, done) -> new HostRun(window, status, done).segment();
+            return pass(request, from, List.of(Step.CRF), config.plan()::windows, bySam);
         }
-        ActivityStubs<VideoActivities> refining =
-                config.outline().byNetwork() ? stubs.outlining(config.plan().queue(Step.CRF)) : stubs.video();
-        return pass(request, from, List.of(Step.CRF), length -> config.chunk(), stubs, (chunk, stages, done) -> {
+        ActivityStubs<VideoActivities> refining = config.outline().byNetwork()
+                ? HostRun.anyHost(VideoActivities.class, config.plan().queue(Step.CRF), config)
+                : onCpu(config);
+        return pass(request, from, List.of(Step.CRF), length -> config.chunk(), (chunk, stages, done) -> {
             status.awaitRunning();
-            done.accept(refining.to(VideoStubs.summary("Refine masks", chunk)).refineMasks(chunk));
+            done.accept(refining.to(HostRun.summary("Refine masks", chunk)).refineMasks(chunk));
         });
     }
 
@@ -222,12 +213,16 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
             VideoCheckpoint from,
             List<Step> steps,
             IntFunction<ChunkConfig> cut,
-            VideoStubs stubs,
             ChunkPass.Work work) {
         VideoCheckpoint distinct = withoutRepeats(from);
         frames = distinct.info().frames();
         ChunkPass pass = new ChunkPass(
-                distinct, request.ofVideo(), cut.apply(distinct.info().frames()), steps, stubs.video(), status);
+                distinct,
+                request.ofVideo(),
+                cut.apply(distinct.info().frames()),
+                steps,
+                onCpu(request.config()),
+                status);
         ChunkProgress done = pass.progress();
         progress = done;
         status.show();
@@ -238,7 +233,7 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
         if (next < pass.chunks()) {
             // A pause is not carried over: the next run starts when it is over.
             status.awaitRunning();
-            continueAsNew(request.resumingFrom(state));
+            continueAsNew(request.with(request.config(), Optional.of(state)));
         }
         return state;
     }
@@ -264,14 +259,22 @@ public final class VideoWorkflowImpl implements VideoWorkflow {
                 : new VideoCheckpoint(info.view(), from.nextChunk(), from.stats(), from.startedMillis(), from.shots());
     }
 
-    private VideoCheckpoint probe(VideoRequest request, VideoStubs stubs) {
+    private VideoCheckpoint probe(VideoRequest request) {
         status.stage("probe");
         status.awaitRunning();
         VideoSource given = request.video();
         FootageConfig footage = request.ofVideo().plan().footage(given.settings());
         VideoSource video = footage.equals(given.settings()) ? given : given.with(footage);
         return VideoCheckpoint.start(
-                stubs.video().to("Decode and check the video").probe(video), status.startedMillis());
+                onCpu(request.config()).to("Decode and check the video").probe(video), status.startedMillis());
+    }
+
+    private static ActivityStubs<VideoActivities> onCpu(PipelineConfig config) {
+        return stubs(VideoActivities.class, TaskQueues.CPU, config);
+    }
+
+    private static <A> ActivityStubs<A> stubs(Class<A> type, String queue, PipelineConfig config) {
+        return ActivityStubs.on(queue, type, Duration.ofSeconds(config.chunk().heartbeatTimeout()));
     }
 
     @Override

@@ -56,7 +56,8 @@ class AssemblyWorkflowTest {
                     train,
                     new AssemblyResult.Split(0, 0, 0, 0),
                     Dropped.NONE,
-                    request.selections().stream().map(SegmentSelection::labels).toList());
+                    request.selections().stream().map(SegmentSelection::labels).toList(),
+                    List.of());
         }
     }
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Objects in the artifact store, as JSON. The text is never in memory as a whole: the index of a long video has millions of numbers. */
 public final class StoredJson {
@@ -42,6 +43,15 @@ public final class StoredJson {
     /** What the step with this key produced, if it finished before. */
     public static <T> Optional<T> find(ArtifactStore store, String key, Class<T> type) {
         return store.find(key).map(stored -> read(store, stored, type));
+    }
+
+    /** The same, or else what is computed now, and then stored. */
+    public static <T> T computeIfAbsent(ArtifactStore store, String key, Class<T> type, Supplier<T> compute) {
+        return find(store, key, type).orElseGet(() -> {
+            T value = compute.get();
+            keep(store, key, value);
+            return value;
+        });
     }
 
     /** Writes an object as it goes, and leaves the stream open. */

@@ -4,9 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * J and F of a whole dataset. Global metrics are means over the objects of all sequences.
- */
+/** J and F of a whole dataset. Global metrics are means over the objects of all sequences. */
 public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
     /**
      * One true object.
@@ -29,8 +27,6 @@ public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
     /**
      * One sequence.
      *
-     * @param frames number of frames
-     * @param framesEvaluated number of frames that count
      * @param proposals highest label found
      * @param objects the true objects, by the label of the found object; empty when the first frame shows none
      */

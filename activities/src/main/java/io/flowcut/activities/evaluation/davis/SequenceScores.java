@@ -11,7 +11,6 @@ import java.util.stream.IntStream;
  * Gives the found objects of a sequence to its true ones.
  *
  * @param frames the frames that count, at least one
- * @param objects number of true objects
  * @param proposals highest label found; empty masks stand for what is missing to the number of true objects
  */
 record SequenceScores(List<FrameScores> frames, int objects, int proposals) {

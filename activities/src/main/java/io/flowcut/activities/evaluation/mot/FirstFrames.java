@@ -22,7 +22,7 @@ record FirstFrames(int truth, int predicted) {
     /** What the user said of a side or what its frame 0 proves; empty where it has none, since a first frame may have no objects. */
     static Optional<Integer> known(Path side, boolean hasFrameZero, Optional<Integer> given, String option) {
         if (hasFrameZero && given.orElse(0) != 0) {
-            throw badInput(side.toString(), "has a frame 0, but " + option + " says that frames count from 1");
+            throw badInput(side, "has a frame 0, but " + option + " says that frames count from 1");
         }
         return hasFrameZero ? Optional.of(0) : given;
     }
@@ -48,7 +48,7 @@ record FirstFrames(int truth, int predicted) {
 
     private static RuntimeException open(Sequence side, String other, String option) {
         return badInput(
-                side.source().toString(),
+                side.source(),
                 "its frames may count from 1, or from 0 like those of " + other + "; say which with " + option
                         + " 0 or " + option + " 1");
     }

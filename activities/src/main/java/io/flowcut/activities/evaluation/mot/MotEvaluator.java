@@ -109,7 +109,7 @@ public final class MotEvaluator {
         });
         if (options.category().isPresent() && !categorySeen) {
             throw badInput(
-                    predicted.toString(),
+                    predicted,
                     "no track has the class " + options.category().get()
                             + "; --gt-class without --class scores all tracks against a class");
         }
@@ -131,7 +131,7 @@ public final class MotEvaluator {
         Map<String, String> partners = new TreeMap<>();
         names.stream().filter(sequences::contains).forEach(name -> partners.put(name, name));
         if (partners.isEmpty()) {
-            throw badInput(predicted.toString(), "has none of the ground truth's sequences, such as " + first);
+            throw badInput(predicted, "has none of the ground truth's sequences, such as " + first);
         }
         return partners;
     }
@@ -155,7 +155,7 @@ public final class MotEvaluator {
         boolean masks = options.masks() || truths.stream().anyMatch(Sequence::masks);
         for (Sequence truth : truths) {
             if (masks && !truth.masks() && truth.frames().length > 0) {
-                throw badInput(truth.source().toString(), "has boxes, but no masks to score by");
+                throw badInput(truth.source(), "has boxes, but no masks to score by");
             }
         }
         return masks;
@@ -166,7 +166,7 @@ public final class MotEvaluator {
             Path side, Map<String, Path> files, Map<String, Sequence> scored, Optional<Integer> given, String option) {
         if (scored.values().stream().noneMatch(Sequence::text)) {
             if (given.isPresent()) {
-                throw badInput(side.toString(), option + " is for MOTChallenge or MOTS text, which this is not");
+                throw badInput(side, option + " is for MOTChallenge or MOTS text, which this is not");
             }
             return Optional.of(1);
         }
@@ -199,11 +199,11 @@ public final class MotEvaluator {
 
     private static void requireFit(Sequence truth, Sequence found, Preprocessing rules) {
         if (rules.masks() && !found.masks() && found.frames().length > 0) {
-            throw badInput(found.source().toString(), "has boxes, but the ground truth is scored by masks");
+            throw badInput(found.source(), "has boxes, but the ground truth is scored by masks");
         }
         if (truth.size() != null && found.size() != null && !truth.size().equals(found.size())) {
             throw badInput(
-                    found.source().toString(),
+                    found.source(),
                     rules.sequence() + " has frames of " + found.size() + ", but its ground truth has " + truth.size());
         }
     }
@@ -219,11 +219,8 @@ public final class MotEvaluator {
             // TrackEval reads one class of a MOTS file alone.
             wanted = Optional.of(classes.inMots(truth));
         }
-        return wanted.map(MotEvaluator::of).orElse(any -> true);
-    }
-
-    private static Predicate<MotDetection> of(Set<String> categories) {
-        return one -> one.category() != null && categories.contains(one.category());
+        Set<String> categories = wanted.orElse(null);
+        return one -> categories == null || (one.category() != null && categories.contains(one.category()));
     }
 
     /** A sequence with a seqinfo.ini is annotated to its end. Of any other text, nothing is known after its last line. */
@@ -258,7 +255,7 @@ public final class MotEvaluator {
         ToIntFunction<String> index = FrameNames.index(found.names());
         if (truth.names().stream().allMatch(name -> index.applyAsInt(name) < 0)) {
             throw badInput(
-                    truth.source().toString(),
+                    truth.source(),
                     "no mask has the name of a predicted frame, such as "
                             + found.names().get(0));
         }

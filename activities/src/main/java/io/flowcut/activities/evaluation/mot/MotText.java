@@ -64,12 +64,11 @@ final class MotText {
     private void add(Label label) {
         Label.Image image = label.image();
         Long id = label.identity();
-        if (id == null || image.normalised()) {
-            throw badInput(
-                    file.toString(),
-                    id == null
-                            ? "frame " + image.frame() + " has a box without an identity; expected tracks"
-                            : "the coordinates are normalised; expected pixels");
+        if (id == null) {
+            throw badInput(file, "frame " + image.frame() + " has a box without an identity; expected tracks");
+        }
+        if (image.normalised()) {
+            throw badInput(file, "the coordinates are normalised; expected pixels");
         }
         boolean ignored = label.shape().kind() == Shape.Kind.IGNORED;
         String category = label.category();
@@ -81,7 +80,7 @@ final class MotText {
                         .anyMatch(other -> !other.ignored()
                                 && other.id() == id
                                 && (mask == null || Objects.equals(other.category(), category)))) {
-            throw badInput(file.toString(), "frame " + image.frame() + " has the identity " + id + " twice");
+            throw badInput(file, "frame " + image.frame() + " has the identity " + id + " twice");
         }
         inFrame.add(
                 mask == null
@@ -112,11 +111,10 @@ final class MotText {
 
     private Sequence sequence() {
         if (masks.size() > 1 || sizes.size() > 1) {
-            throw badInput(
-                    file.toString(), masks.size() > 1 ? "has both boxes and masks" : "has masks of several sizes");
+            throw badInput(file, masks.size() > 1 ? "has both boxes and masks" : "has masks of several sizes");
         }
         if (frames.isEmpty() && file.toFile().length() > 4) {
-            throw badInput(file.toString(), "neither MOTChallenge nor MOTS text");
+            throw badInput(file, "neither MOTChallenge nor MOTS text");
         }
         return new Sequence(
                 file,

@@ -75,7 +75,7 @@ final class ScoredClasses {
                 return List.of(name);
             }
             if (!benchmark && rows(List.of()).size() > 1) {
-                throw badInput(root.toString(), "no class is called " + name + classesInUse());
+                throw badInput(root, "no class is called " + name + classesInUse());
             }
         }
         return benchmark ? List.of(masks ? "2" : "1") : List.of();
@@ -87,7 +87,7 @@ final class ScoredClasses {
 
     private void requireUsed(String name) {
         if (!isUsed(name)) {
-            throw badInput(root.toString(), "no object has the class " + name + classesInUse());
+            throw badInput(root, "no object has the class " + name + classesInUse());
         }
     }
 

@@ -1,10 +1,11 @@
 package io.flowcut.activities.evaluation.ytvis;
 
+import com.google.common.collect.ImmutableMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * Average precision and recall under their official names. A figure that has no true object is -1.
@@ -19,31 +20,23 @@ public record ApMetrics(
     private static final int AT_50 = 0;
     private static final int AT_75 = 5;
 
-    /** Gives the curve of a category in a range of areas with a number of results of each video. */
-    @FunctionalInterface
-    interface Curves {
-        Optional<PrecisionCurve> of(int category, Thresholds.Area range, int maxResults);
-    }
+    private static final Map<String, Thresholds.Area> SIZES =
+            ImmutableMap.of("s", Thresholds.Area.SMALL, "m", Thresholds.Area.MEDIUM, "l", Thresholds.Area.LARGE);
 
-    /** Means over categories. */
-    static ApMetrics of(List<Integer> categories, Curves curves) {
+    /** @param curves gives those of the categories that are averaged, in a range of areas with a number of results of each video */
+    static ApMetrics of(BiFunction<Thresholds.Area, Integer, List<PrecisionCurve>> curves) {
         int most = Thresholds.MOST_RESULTS;
-        List<PrecisionCurve> all = curves(categories, curves, Thresholds.Area.ALL, most);
+        List<PrecisionCurve> all = curves.apply(Thresholds.Area.ALL, most);
         int thresholds = Thresholds.IOU.size();
         Map<String, Double> summary = new LinkedHashMap<>();
         summary.put("AP", precision(all, 0, thresholds));
         summary.put("AP50", precision(all, AT_50, AT_50 + 1));
         summary.put("AP75", precision(all, AT_75, AT_75 + 1));
-        summary.put("APs", precision(curves(categories, curves, Thresholds.Area.SMALL, most), 0, thresholds));
-        summary.put("APm", precision(curves(categories, curves, Thresholds.Area.MEDIUM, most), 0, thresholds));
-        summary.put("APl", precision(curves(categories, curves, Thresholds.Area.LARGE, most), 0, thresholds));
+        SIZES.forEach((size, range) -> summary.put("AP" + size, precision(curves.apply(range, most), 0, thresholds)));
         for (int maxResults : Thresholds.MAX_RESULTS) {
-            List<PrecisionCurve> limited = curves(categories, curves, Thresholds.Area.ALL, maxResults);
-            summary.put("AR" + maxResults, recall(limited, 0, thresholds));
+            summary.put("AR" + maxResults, recall(curves.apply(Thresholds.Area.ALL, maxResults), 0, thresholds));
         }
-        summary.put("ARs", recall(curves(categories, curves, Thresholds.Area.SMALL, most), 0, thresholds));
-        summary.put("ARm", recall(curves(categories, curves, Thresholds.Area.MEDIUM, most), 0, thresholds));
-        summary.put("ARl", recall(curves(categories, curves, Thresholds.Area.LARGE, most), 0, thresholds));
+        SIZES.forEach((size, range) -> summary.put("AR" + size, recall(curves.apply(range, most), 0, thresholds)));
         List<Double> precisions = new ArrayList<>();
         List<Double> recalls = new ArrayList<>();
         for (int t = 0; t < thresholds; t++) {
@@ -51,13 +44,6 @@ public record ApMetrics(
             recalls.add(recall(all, t, t + 1));
         }
         return new ApMetrics(summary, precisions, recalls);
-    }
-
-    private static List<PrecisionCurve> curves(
-            List<Integer> categories, Curves curves, Thresholds.Area range, int maxResults) {
-        return categories.stream()
-                .flatMap(category -> curves.of(category, range, maxResults).stream())
-                .toList();
     }
 
     private static double precision(List<PrecisionCurve> curves, int from, int to) {

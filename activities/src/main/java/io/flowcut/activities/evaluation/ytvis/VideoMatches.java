@@ -2,6 +2,9 @@ package io.flowcut.activities.evaluation.ytvis;
 
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,14 +26,24 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
      * @param masks its mask in each frame
      * @param area mean area in pixels over the frames that it is seen in
      */
-    record Instance(VisFile.Entry entry, List<Optional<Rle>> masks, double area) {
+    record Instance(double score, boolean crowd, List<Optional<Rle>> masks, double area) {
         static Instance of(VisFile.Entry entry, List<Optional<Rle>> masks) {
-            double mean = masks.stream()
+            return new Instance(
+                    entry.score(), entry.crowd(), masks, entry.area() >= 0 ? entry.area() : meanArea(masks));
+        }
+
+        static Instance of(Track track, int frames) {
+            List<Optional<Rle>> masks = new ArrayList<>(Collections.nCopies(frames, Optional.empty()));
+            track.masks().forEach(mask -> masks.set(mask.frame(), Optional.of(mask.mask())));
+            return new Instance(track.score(), /* crowd= */ false, masks, meanArea(masks));
+        }
+
+        private static double meanArea(List<Optional<Rle>> masks) {
+            return masks.stream()
                     .mapToLong(mask -> mask.map(Rle::area).orElse(0L))
                     .filter(area -> area > 0)
                     .average()
                     .orElse(0);
-            return new Instance(entry, masks, entry.area() >= 0 ? entry.area() : mean);
         }
 
         /** Pixels that two objects share in all frames together, over those that either has; 0 when neither has any. */
@@ -53,7 +66,6 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
      * Gives results to true objects, for each threshold by itself: results by falling score each take the true object of
      * the highest IoU that is free; one that counts is preferred, and of equal ones the later. A crowd is never used up.
      *
-     * @param truths the true objects
      * @param results by falling score
      * @param iou by result and true object
      * @param range true objects outside do not count, nor do unmatched results outside
@@ -63,7 +75,7 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
         int counted = 0;
         for (int g = 0; g < ignore.length; g++) {
             Instance truth = truths.get(g);
-            ignore[g] = truth.entry().crowd() || !range.contains(truth.area());
+            ignore[g] = truth.crowd() || !range.contains(truth.area());
             counted += ignore[g] ? 0 : 1;
         }
         int[] order = IntStream.range(0, ignore.length)
@@ -71,8 +83,7 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
                 .sorted(Comparator.comparing(g -> ignore[g]))
                 .mapToInt(Integer::intValue)
                 .toArray();
-        double[] scores =
-                results.stream().mapToDouble(one -> one.entry().score()).toArray();
+        double[] scores = results.stream().mapToDouble(Instance::score).toArray();
         int[] matched = new int[results.size()];
         int[] ignored = new int[results.size()];
         for (int t = 0; t < Thresholds.IOU.size(); t++) {
@@ -96,7 +107,7 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
         int best = -1;
         double highest = least;
         for (int g : order) {
-            if (taken[g] && !truths.get(g).entry().crowd()) {
+            if (taken[g] && !truths.get(g).crowd()) {
                 continue;
             }
             if (best >= 0 && !ignore[best] && ignore[g]) {

@@ -2,6 +2,7 @@ package io.flowcut.activities.evaluation.ytvis;
 
 import io.flowcut.activities.evaluation.ytvis.VideoMatches.Instance;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Average precision of video instance segmentation: L. Yang, Y. Fan, N. Xu, "Video Instance Segmentation" (ICCV 2019),
@@ -29,7 +30,6 @@ public final class YtvisEvaluator {
      * @param annotations number of true objects, crowds included
      * @param classAware means over the categories
      * @param perCategory by the id of the category
-     * @param classAgnostic all categories taken for one
      */
     public record Result(
             int videos,
@@ -41,6 +41,34 @@ public final class YtvisEvaluator {
 
     private record Key(int category, Thresholds.Area range) {}
 
+    /** Collects the matches of one video after the other. Tracks that are given in memory count as one category. */
+    public static final class Clips {
+        private final Map<Key, List<VideoMatches>> matches = new HashMap<>();
+
+        public void add(int frames, List<Track> truth, List<Track> found) {
+            Map<Key, VideoMatches> video = new HashMap<>();
+            Function<Track, Instance> instance = track -> Instance.of(track, frames);
+            match(video, AGNOSTIC, truth.stream().map(instance).toList(), best(found, Track::score, instance));
+            add(video);
+        }
+
+        private void add(Map<Key, VideoMatches> video) {
+            video.forEach((key, one) ->
+                    matches.computeIfAbsent(key, none -> new ArrayList<>()).add(one));
+        }
+
+        public ApMetrics metrics() {
+            return metrics(List.of(AGNOSTIC));
+        }
+
+        private ApMetrics metrics(List<Integer> categories) {
+            return ApMetrics.of((range, most) -> categories.stream()
+                    .flatMap(category ->
+                            PrecisionCurve.of(matches.getOrDefault(new Key(category, range), List.of()), most).stream())
+                    .toList());
+        }
+    }
+
     /** @throws FlowCutException of type BadInput with the JSON path when a mask is malformed */
     public Result evaluate(VisFile truth, VisFile results) {
         Map<Long, List<VisFile.Entry>> truths = truth.byVideo();
@@ -48,29 +76,25 @@ public final class YtvisEvaluator {
         List<Integer> categories = List.copyOf(new TreeSet<>(truth.categories().keySet()));
         List<VisFile.Video> videos = new ArrayList<>(truth.videos().values());
         videos.sort(Comparator.comparingLong(VisFile.Video::id));
-        Map<Key, List<VideoMatches>> matches = videos.parallelStream()
+        Clips all = new Clips();
+        videos.parallelStream()
                 .map(video -> video(
                         video,
                         truth,
                         truths.getOrDefault(video.id(), List.of()),
                         results,
                         found.getOrDefault(video.id(), List.of())))
-                .flatMap(video -> video.entrySet().stream())
-                .collect(Collectors.groupingBy(
-                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
-        ApMetrics.Curves curves = (category, range, most) ->
-                PrecisionCurve.of(matches.getOrDefault(new Key(category, range), List.of()), most);
+                .toList()
+                .forEach(all::add);
         Map<Integer, ApMetrics> perCategory = new LinkedHashMap<>();
-        for (int category : categories) {
-            perCategory.put(category, ApMetrics.of(List.of(category), curves));
-        }
+        categories.forEach(category -> perCategory.put(category, all.metrics(List.of(category))));
         return new Result(
                 videos.size(),
                 truth.annotations().size(),
                 results.annotations().size(),
-                ApMetrics.of(categories, curves),
+                all.metrics(categories),
                 perCategory,
-                ApMetrics.of(List.of(AGNOSTIC), curves));
+                all.metrics());
     }
 
     private static Map<Key, VideoMatches> video(
@@ -95,9 +119,9 @@ public final class YtvisEvaluator {
                     .map(entry -> Instance.of(entry, truth.masks(entry, video)))
                     .toList();
             allTruths.addAll(truths);
-            add(matches, category, truths, best(of(category, found), reader));
+            match(matches, category, truths, best(of(category, found), VisFile.Entry::score, reader));
         }
-        add(matches, AGNOSTIC, allTruths, best(inOrder, reader));
+        match(matches, AGNOSTIC, allTruths, best(inOrder, VisFile.Entry::score, reader));
         return matches;
     }
 
@@ -105,15 +129,15 @@ public final class YtvisEvaluator {
         return entries.stream().filter(entry -> entry.categoryId() == category).toList();
     }
 
-    private static List<Instance> best(List<VisFile.Entry> entries, Function<VisFile.Entry, Instance> reader) {
-        return entries.stream()
-                .sorted(Comparator.comparingDouble(VisFile.Entry::score).reversed())
+    private static <T> List<Instance> best(List<T> results, ToDoubleFunction<T> score, Function<T, Instance> reader) {
+        return results.stream()
+                .sorted(Comparator.comparingDouble(score).reversed())
                 .limit(Thresholds.MOST_RESULTS)
                 .map(reader)
                 .toList();
     }
 
-    private static void add(
+    private static void match(
             Map<Key, VideoMatches> matches, int category, List<Instance> truths, List<Instance> results) {
         if (truths.isEmpty() && results.isEmpty()) {
             return;

@@ -14,7 +14,6 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.propose.api.TrainedDetector;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PredictionConfig;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
@@ -51,10 +50,8 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
     private static DetectorModel trained(String name, TrainedModels.Found model) {
         InstanceModel.Summary summary = model.summary();
         if (!summary.seesSingleFrames()) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG,
-                    "detector.model: " + name
-                            + " needs neighbouring frames, so it is no detector; run it with flowcut predict");
+            throw FlowCutException.config("detector.model: " + name
+                    + " needs neighbouring frames, so it is no detector; run it with flowcut predict");
         }
         // Its graph resizes the images, so the side in the card is not used.
         DetectorCard card = new DetectorCard(

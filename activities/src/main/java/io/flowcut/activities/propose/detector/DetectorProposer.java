@@ -21,7 +21,6 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
@@ -48,9 +47,8 @@ public final class DetectorProposer implements Proposer {
                 && config.classes().file().isEmpty()
                 && config.classes().definitions().isEmpty()) {
             // Before the job begins, the classes are known unless they are in a file.
-            filter(ClassNames.split(config.classes().names()).stream()
-                    .map(ClassDefinitions.Definition::of)
-                    .toList());
+            filter(ClassDefinitions.Definition.all(
+                    ClassNames.split(config.classes().names())));
         }
     }
 
@@ -98,17 +96,14 @@ public final class DetectorProposer implements Proposer {
 
     private List<ClassDefinitions.Definition> wanted(ArtifactStore store) {
         return chosen().map(stored -> ClassDefinitions.read(store, stored).classes())
-                .orElseGet(() -> card.names().stream()
-                        .map(ClassDefinitions.Definition::of)
-                        .toList());
+                .orElseGet(() -> ClassDefinitions.Definition.all(card.names()));
     }
 
     private DetectionFilter filter(List<ClassDefinitions.Definition> wanted) {
         DetectorClasses.unknown(wanted, card.names(), name())
                 .filter(cause -> config.plan().proposers().size() == 1)
                 .ifPresent(cause -> {
-                    throw new FlowCutException(
-                            ErrorType.CONFIG,
+                    throw FlowCutException.config(
                             "classes.names: " + cause
                                     + ". Other classes are looked for among the objects that move if SigLIP is in the model cache, or with detector.withMotion=true");
                 });

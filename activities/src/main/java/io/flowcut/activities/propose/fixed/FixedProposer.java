@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Proposes what differs from the background of a fixed camera: in the shots that {@link FixedCamera} finds suitable, or in all if the user says so. */
@@ -164,11 +165,9 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
                 .hex();
         StepProgress looked = progress.tally("frames tested for a fixed camera");
         looked.finished(0);
-        return StoredJson.find(host.store(), key, FixedCamera.Verdict.class).orElseGet(() -> {
-            FixedCamera.Verdict verdict = FixedCamera.judge(keys.video(), host, shot, () -> looked.finished(0));
-            StoredJson.keep(host.store(), key, verdict);
-            return verdict;
-        });
+        Supplier<FixedCamera.Verdict> judge =
+                () -> FixedCamera.judge(keys.video(), host, shot, () -> looked.finished(0));
+        return StoredJson.computeIfAbsent(host.store(), key, FixedCamera.Verdict.class, judge);
     }
 
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {

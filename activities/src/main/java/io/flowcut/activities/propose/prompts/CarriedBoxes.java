@@ -52,10 +52,7 @@ final class CarriedBoxes {
             Schedule.Leg leg = coming.removeFirst();
             carry(
                     leg,
-                    at -> given.computeIfAbsent(at, prompts::at).stream()
-                            .filter(prompt -> prompt.identity().equals(leg.identity()))
-                            .findFirst()
-                            .orElseThrow()
+                    at -> ViewPrompts.of(leg.identity(), given.computeIfAbsent(at, prompts::at))
                             .object());
         }
         return Objects.requireNonNullElse(boxes.remove(frame), List.of());

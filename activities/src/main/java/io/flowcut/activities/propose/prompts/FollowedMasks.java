@@ -231,10 +231,7 @@ final class FollowedMasks {
     }
 
     private ViewPrompts.Prompt prompt(int number) {
-        return prompts.at(leg(number).from()).stream()
-                .filter(prompt -> prompt.identity().equals(leg(number).identity()))
-                .findFirst()
-                .orElseThrow();
+        return ViewPrompts.of(leg(number).identity(), prompts.at(leg(number).from()));
     }
 
     private PromptFollower.Seed seed(int number) {

@@ -27,13 +27,14 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
         implements Proposer {
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        ModelRuntime runtime = networks.runtime();
-        if (config.prompts().learn() && config.plan().has(Plan.Proposer.PROMPTS)) {
-            return Optional.of(GivenProposer.of(config, runtime));
+        if (!config.plan().has(Plan.Proposer.PROMPTS)) {
+            return Optional.empty();
         }
-        return config.plan().has(Plan.Proposer.PROMPTS)
-                ? Optional.of(new PromptProposer(config, runtime, KeyFrameSegmenter.ofBoxes(config.outline(), runtime)))
-                : Optional.empty();
+        ModelRuntime runtime = networks.runtime();
+        return Optional.of(
+                config.prompts().learn()
+                        ? GivenProposer.of(config, runtime)
+                        : new PromptProposer(config, runtime, KeyFrameSegmenter.ofBoxes(config.outline(), runtime)));
     }
 
     /** Refuses prompts that do not fit their video. */

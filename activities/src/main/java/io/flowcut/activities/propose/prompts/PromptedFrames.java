@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The prompts of a video as tracks that have masks in the prompted frames alone. SAM makes those of boxes and points.
@@ -66,11 +67,8 @@ record PromptedFrames(VideoInfo video, Host host, ModelRuntime runtime, Optional
 
     private List<Rle> stored(int frame, List<Prompt> open, FrameSource source, StepProgress done) {
         String own = key.input("frame " + frame).hex();
-        return List.of(StoredJson.find(host.store(), own, Rle[].class).orElseGet(() -> {
-            Rle[] masks = segment(source.read(frame), open, done).toArray(Rle[]::new);
-            StoredJson.keep(host.store(), own, masks);
-            return masks;
-        }));
+        Supplier<Rle[]> compute = () -> segment(source.read(frame), open, done).toArray(Rle[]::new);
+        return List.of(StoredJson.computeIfAbsent(host.store(), own, Rle[].class, compute));
     }
 
     private List<Rle> segment(RgbImage image, List<Prompt> open, StepProgress done) {

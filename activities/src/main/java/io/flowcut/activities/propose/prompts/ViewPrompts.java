@@ -78,6 +78,14 @@ final class ViewPrompts {
         return prompts.isComplete();
     }
 
+    /** The prompt of an object in a frame that has one. */
+    static Prompt of(Identity identity, List<Prompt> frame) {
+        return frame.stream()
+                .filter(prompt -> prompt.identity().equals(identity))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** An object that is not visible, or lies outside the region, has an empty mask. */
     List<Prompt> at(int frame) {
         Integer whole = frames.get(frame);

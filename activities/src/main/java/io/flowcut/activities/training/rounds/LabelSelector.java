@@ -3,10 +3,12 @@ package io.flowcut.activities.training.rounds;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.track.SegmentBuilder;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.training.input.AssembledDataset;
@@ -26,6 +28,7 @@ import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -56,7 +59,8 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
     }
 
     /** Selects from every training video, in the order of the dataset. */
-    Map<DatasetVideo, Selection> select(AssembledDataset dataset, LabelledRanges ranges, StepProgress progress) {
+    Map<DatasetVideo, Selection> select(AssembledDataset dataset, StepProgress progress) {
+        Map<String, List<LabelledFrames>> ranges = ranges(dataset);
         DatasetSide train = dataset.train();
         Map<String, List<Integer>> byVideo = IntStream.range(0, train.size())
                 .boxed()
@@ -64,7 +68,8 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
         Map<DatasetVideo, Selection> selections = new LinkedHashMap<>();
         for (DatasetVideo video : dataset.videos().values()) {
             List<Integer> segments = byVideo.getOrDefault(video.name(), List.of());
-            List<LabelledFrames> labelled = ranges.of(video).orElseGet(() -> span(train, segments));
+            List<LabelledFrames> labelled =
+                    Objects.requireNonNullElseGet(ranges.get(video.digest()), () -> span(train, segments));
             if (video.split().equals("train") && !labelled.isEmpty()) {
                 selections.put(
                         video,
@@ -75,6 +80,19 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             }
         }
         return selections;
+    }
+
+    /** The frames that the user had labelled, by the digests of the videos. A dataset does not say it, but the label outputs that it names do. */
+    private Map<String, List<LabelledFrames>> ranges(AssembledDataset dataset) {
+        return dataset.labels().stream()
+                .filter(LabelRun::mayBeIn)
+                .map(Location::of)
+                .filter(storage.files()::isFolder)
+                .flatMap(folder -> LabelRun.find(storage.files(), folder).stream())
+                .flatMap(run -> run.videos().stream())
+                .collect(Collectors.groupingBy(
+                        LabelRun.SourceVideo::digest,
+                        Collectors.mapping(video -> video.coverage().frames(), Collectors.toList())));
     }
 
     /** From the first to the last frame of these segments: all that is known to be wanted where a label output is gone. */

@@ -18,8 +18,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,16 +26,10 @@ import java.util.Map;
  * Writes the dataset of the next round of self-training, with what {@link LabelSelector} selects as its labels. Validation and videos stay
  * as they are. The predictions are kept in the store, so that a killed writer does not compute them again.
  */
-public final class NextLabels {
+public record NextLabels(Storage storage) {
     private static final String TRAIN = "train.json";
 
-    private final ArtifactStore store;
-    private final FileSystem files;
-
-    public NextLabels(Storage storage) {
-        store = storage.artifacts();
-        files = storage.files();
-    }
+    private record Description(int formatVersion, String digest, String labelledFrom, List<String> labels) {}
 
     /**
      * Selects labels and writes the dataset.
@@ -46,8 +38,7 @@ public final class NextLabels {
      * @param alive called often; what it throws ends the work
      */
     public RoundDataset write(AssembledDataset dataset, LabelSelector selector, OutputFolder output, Runnable alive) {
-        LabelledRanges ranges = new LabelledRanges(dataset, files);
-        Map<DatasetVideo, LabelSelector.Selection> selections = selector.select(dataset, ranges, frames -> alive.run());
+        Map<DatasetVideo, LabelSelector.Selection> selections = selector.select(dataset, frames -> alive.run());
         long segments = 0;
         int videos = 0;
         int confident = 0;
@@ -68,30 +59,25 @@ public final class NextLabels {
             Map<DatasetVideo, LabelSelector.Selection> selections,
             OutputFolder output) {
         MessageDigest digest = Sha256.begin();
-        List<FileSystem.Draft> staged = new ArrayList<>();
-        try {
-            FileSystem.Draft train = output.stage(TRAIN);
-            staged.add(train);
+        try (FileSystem.Draft train = output.stage(TRAIN);
+                FileSystem.Draft val = output.stage("val.json");
+                FileSystem.Draft videos = output.stage("videos.jsonl")) {
             writeSegments(new DigestOutputStream(train.stream(), digest), classes, selections);
-            for (String file : List.of("val.json", "videos.jsonl")) {
-                FileSystem.Draft copy = output.stage(file);
-                staged.add(copy);
-                Files.copy(dataset.file(file), new DigestOutputStream(copy.stream(), digest));
-            }
+            Files.copy(dataset.file("val.json"), new DigestOutputStream(val.stream(), digest));
+            Files.copy(dataset.file("videos.jsonl"), new DigestOutputStream(videos.stream(), digest));
             String hex = Sha256.finish(digest);
-            staged.forEach(FileSystem.Draft::commit);
-            output.write("dataset.json", description(dataset, hex));
+            List.of(train, val, videos).forEach(FileSystem.Draft::commit);
+            output.write("dataset.json", Json.line(new Description(1, hex, dataset.digest(), dataset.labels())));
             return hex;
         } catch (IOException e) {
             throw FlowCutException.storage(TRAIN, "the next labels cannot be written: " + e.getMessage(), e);
-        } finally {
-            staged.forEach(FileSystem.Draft::close);
         }
     }
 
     private void writeSegments(
             OutputStream out, List<String> classes, Map<DatasetVideo, LabelSelector.Selection> selections)
             throws IOException {
+        ArtifactStore store = storage.artifacts();
         try (YouTubeVisWriter writer =
                 new YouTubeVisWriter(out, "FlowCut labels of a further round", PipelineConfig.MODEL, null, classes)) {
             for (Map.Entry<DatasetVideo, LabelSelector.Selection> entry : selections.entrySet()) {
@@ -119,15 +105,6 @@ public final class NextLabels {
         return frames.stream()
                 .map(frame -> String.format(Locale.ROOT, "%s/%05d.jpg", video.name(), frame))
                 .toList();
-    }
-
-    private byte[] description(AssembledDataset dataset, String digest) {
-        Map<String, Object> description = new LinkedHashMap<>();
-        description.put("formatVersion", 1);
-        description.put("digest", digest);
-        description.put("labelledFrom", dataset.digest());
-        description.put("labels", dataset.labels());
-        return Json.line(description);
     }
 
     /**

@@ -6,11 +6,9 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.ContactSheet;
 import io.flowcut.activities.output.MaskOverlay;
-import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import io.flowcut.activities.training.input.LabelledVideos;
 import io.flowcut.activities.video.FrameSource;
-import java.awt.image.BufferedImage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -28,9 +26,7 @@ public final class ValidationSamples {
     private final ContactSheet sheet = new ContactSheet();
     private int shown;
 
-    /**
-     * @param minScore score from which a predicted object is shown
-     */
+    /** @param minScore score from which a predicted object is shown */
     public ValidationSamples(LabelledVideos videos, double minScore) {
         this.videos = videos;
         this.minScore = minScore;
@@ -40,7 +36,6 @@ public final class ValidationSamples {
      * Takes a segment, or leaves it out: those that are shown are spread evenly over all.
      *
      * @param number of the segment, from 0; called in this order
-     * @param segments how many there are
      * @param predicted objects in it as tracks through its frames, from 0
      */
     void offer(int number, int segments, LabelledSegment segment, List<Track> predicted) {
@@ -50,18 +45,20 @@ public final class ValidationSamples {
         }
         shown++;
         int frame = segment.segment().frames().get(0);
-        RgbImage image = read(segment.video(), frame);
+        RgbImage image;
+        try (FrameSource source = videos.frames(segment.video())) {
+            image = source.read(frame);
+        }
         MaskOverlay labels = new MaskOverlay(image.buffered());
         int object = 0;
         for (Segment.SegmentObject labelled : segment.segment().objects()) {
             labels.add(++object, labelled.masks().get(0));
         }
         sheet.add(labels.paint(), segment.video().name() + ", frame " + (frame + 1) + ": labels");
-        sheet.add(predictions(image.buffered(), predicted), caption(predicted));
+        addPredictions(new MaskOverlay(image.buffered()), predicted);
     }
 
-    private BufferedImage predictions(BufferedImage image, List<Track> predicted) {
-        MaskOverlay overlay = new MaskOverlay(image);
+    private void addPredictions(MaskOverlay overlay, List<Track> predicted) {
         // The surest last, over the others.
         List<Track> sure = predicted.stream()
                 .filter(track -> track.score() >= minScore)
@@ -74,23 +71,12 @@ public final class ValidationSamples {
                     .map(TrackMask::mask)
                     .forEach(mask -> overlay.add(colour, mask));
         }
-        return overlay.paint();
-    }
-
-    private String caption(List<Track> predicted) {
-        long sure =
-                predicted.stream().filter(track -> track.score() >= minScore).count();
         double best = predicted.stream().mapToDouble(Track::score).max().orElse(0);
         String score = String.format(Locale.ROOT, "%.2f", best);
-        return sure == 0
-                ? "model: nothing (best score " + score + ")"
-                : "model: " + sure + (sure == 1 ? " object" : " objects") + ", best score " + score;
-    }
-
-    private RgbImage read(DatasetVideo video, int frame) {
-        try (FrameSource source = videos.frames(video)) {
-            return source.read(frame);
-        }
+        String caption = sure.isEmpty()
+                ? "nothing (best score " + score + ")"
+                : sure.size() + (sure.size() == 1 ? " object" : " objects") + ", best score " + score;
+        sheet.add(overlay.paint(), "model: " + caption);
     }
 
     public byte[] png() {

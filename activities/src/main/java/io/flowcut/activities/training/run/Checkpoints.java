@@ -35,7 +35,6 @@ final class Checkpoints {
      *
      * @param state how far the round is; without the checkpoint, which is this one
      * @param files what the session saved
-     * @param curve the curve up to here
      * @param validated step of the last validation that stands in the curve; 0 before the first
      */
     record Checkpoint(RoundState state, List<StoredFile> files, List<ArtifactRef> curve, long validated) {}
@@ -59,14 +58,12 @@ final class Checkpoints {
 
     /** The last checkpoint; one that is damaged counts as none. */
     Optional<RoundState> latest() {
-        return last.flatMap(ref -> {
-            try {
-                return Optional.of(state(ref, read(store, ref)));
-            } catch (FlowCutException e) {
-                log.warn("a checkpoint is left out: {}", e.getMessage());
-                return Optional.empty();
-            }
-        });
+        try {
+            return last.map(ref -> state(ref, read(store, ref)));
+        } catch (FlowCutException e) {
+            log.warn("a checkpoint is left out: {}", e.getMessage());
+            return Optional.empty();
+        }
     }
 
     private static RoundState state(ArtifactRef ref, Checkpoint checkpoint) {

@@ -1,12 +1,12 @@
 package io.flowcut.activities.training.run;
 
-import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.training.run.Checkpoints.Checkpoint;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.Validation;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ public final class Curve {
         long validated = 0;
         if (checkpoint.isPresent()) {
             Checkpoint kept = Checkpoints.read(store, checkpoint.get());
-            read(store, kept.curve(), points);
+            kept.curve().forEach(part -> read(store, part, points));
             validated = kept.validated();
         }
         if (last.isPresent() && last.get().step() > validated) {
@@ -89,16 +89,11 @@ public final class Curve {
         return longer;
     }
 
-    private static void read(ArtifactStore store, List<ArtifactRef> curve, List<Point> points) {
-        for (ArtifactRef part : curve) {
-            try (MappingIterator<Point> lines =
-                    Json.COMPACT.readerFor(Point.class).readValues(store.open(part))) {
-                lines.forEachRemaining(points::add);
-            } catch (FlowCutException e) {
-                throw e;
-            } catch (IOException | RuntimeException e) {
-                throw FlowCutException.lost(part.uri(), "not a curve: " + e.getMessage(), e);
-            }
+    private static void read(ArtifactStore store, ArtifactRef part, List<Point> points) {
+        try {
+            Json.readLines(new ByteArrayInputStream(store.read(part)), Point.class, points::add);
+        } catch (IOException e) {
+            throw FlowCutException.lost(part.uri(), "not a curve: " + e.getMessage(), e);
         }
     }
 }

@@ -61,9 +61,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                     .latest()
                     .orElse(request.start());
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.MISSING_MODEL) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.MISSING_MODEL);
             // Only the workers that train need the weights. The first leg finds the checkpoint, or says what is
             // missing.
             return request.start();

@@ -5,15 +5,14 @@ import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
+import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.Validation;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -29,6 +28,14 @@ public record ModelPublisher(ArtifactStore store) {
     private static final String SUMMARY = "training.json";
 
     private static final long LARGEST_CHECKPOINT = 1_000_000_000;
+
+    private record Summary(
+            int formatVersion,
+            String name,
+            String workflowId,
+            int best,
+            List<RoundResult> rounds,
+            TrainingConfig config) {}
 
     /** Writes everything; returns the URI of the model's folder. */
     public String publish(PublishRequest request, OutputFolder output) {
@@ -51,7 +58,14 @@ public record ModelPublisher(ArtifactStore store) {
             writeCheckpoint(round, output, "checkpoints/" + name);
         }
         output.write("config.json", json(request.config()));
-        output.write(SUMMARY, summary(request));
+        Summary summary = new Summary(
+                FORMAT_VERSION,
+                request.name(),
+                request.workflowId(),
+                request.best(),
+                request.rounds(),
+                request.config());
+        output.write(SUMMARY, json(summary));
         return request.output() + (request.output().endsWith("/") ? "" : "/") + "model/";
     }
 
@@ -77,17 +91,6 @@ public record ModelPublisher(ArtifactStore store) {
         };
     }
 
-    private static Content summary(PublishRequest request) {
-        Map<String, Object> summary = new LinkedHashMap<>();
-        summary.put("formatVersion", FORMAT_VERSION);
-        summary.put("name", request.name());
-        summary.put("workflowId", request.workflowId());
-        summary.put("best", request.best());
-        summary.put("rounds", request.rounds());
-        summary.put("config", request.config());
-        return json(summary);
-    }
-
     private static Content json(Object value) {
         return out -> out.write(Json.READABLE.writeValueAsBytes(value));
     }
@@ -98,18 +101,13 @@ public record ModelPublisher(ArtifactStore store) {
         points.forEach(point -> names.addAll(point.values().keySet()));
         StringBuilder text = new StringBuilder("step,timeMillis");
         names.forEach(name -> text.append(',').append(name));
-        text.append('\n');
         for (Curve.Point point : points) {
-            text.append(point.step()).append(',').append(point.timeMillis());
+            text.append('\n').append(point.step()).append(',').append(point.timeMillis());
             for (String name : names) {
-                text.append(',');
                 Double value = point.values().get(name);
-                if (value != null) {
-                    text.append(String.format(Locale.ROOT, "%.9g", value));
-                }
+                text.append(',').append(value == null ? "" : String.format(Locale.ROOT, "%.9g", value));
             }
-            text.append('\n');
         }
-        return text.toString();
+        return text + "\n";
     }
 }

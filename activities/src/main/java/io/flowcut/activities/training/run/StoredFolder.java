@@ -28,7 +28,7 @@ public record StoredFolder(ArtifactStore store) {
                 files.add(new StoredFile(file.getFileName().toString(), store.put(FILE_TYPE, file)));
             }
         } catch (IOException e) {
-            throw FlowCutException.storage(folder.toString(), "cannot be read: " + e.getMessage(), e);
+            throw FlowCutException.storage(folder, "cannot be read: " + e.getMessage(), e);
         }
         return files;
     }
@@ -50,7 +50,7 @@ public record StoredFolder(ArtifactStore store) {
                 store.copy(file.artifact(), target);
             }
         } catch (IOException e) {
-            throw FlowCutException.storage(folder.toString(), "cannot be written: " + e.getMessage(), e);
+            throw FlowCutException.storage(folder, "cannot be written: " + e.getMessage(), e);
         }
     }
 }

@@ -114,7 +114,7 @@ class InstanceGraphTest {
                         .containsOnly(object.get(0).x(object.get(0).first())
                                         - object.get(0).first()
                                 < 22));
-        config = new InstancesConfig(false, "appearance");
+        config = new InstancesConfig(false, "appearance", false, false);
         assertThat(found(embeddings)).hasSize(1);
     }
 

@@ -49,7 +49,7 @@ class InstanceMasksTest {
                 .filter(mask -> mask.mask().decode().pixels()[0] == 0)
                 .findAny()
                 .orElseThrow();
-        assertThat(masks(new InstancesConfig(true, "none")))
+        assertThat(masks(new InstancesConfig(true, "none", false, false)))
                 .singleElement()
                 .extracting(one -> one.mask().decode().pixels())
                 .isEqualTo(moving.mask().decode().pixels());
