@@ -14,7 +14,6 @@ public final class BilinearSampler {
     private float right;
     private float down;
 
-    /** For planes of this size. */
     public BilinearSampler(int width, int height) {
         this.width = width;
         this.height = height;

@@ -33,12 +33,7 @@ public record CoarseFlow(Records flow, FramePairing pairing) implements FrameSte
 
     public record Input(int frame, byte[] flow) {}
 
-    /**
-     * The motion of a frame.
-     *
-     * @param flow to the next frame and to the one before
-     * @param camera the camera's motion to the next frame
-     */
+    /** The flow of a frame to both sides, and the camera's motion to the next frame. */
     public record Motion(FlowPair flow, Homography camera) {}
 
     /** The key of the coarse flow of a chunk whose flow has this key. */
@@ -75,9 +70,8 @@ public record CoarseFlow(Records flow, FramePairing pairing) implements FrameSte
     /** The record of a frame with this flow to the next frame and to the one before. */
     public static byte[] encode(FlowPair flow) {
         return Deflated.encode(Deflated.FAST, out -> {
-            Optional<FlowField> any = flow.forward().or(flow::backward);
-            out.writeInt(any.map(FlowField::width).orElse(0));
-            out.writeInt(any.map(FlowField::height).orElse(0));
+            out.writeInt(flow.any().map(FlowField::width).orElse(0));
+            out.writeInt(flow.any().map(FlowField::height).orElse(0));
             Homography camera = flow.forward().map(CameraMotion::of).orElse(Homography.IDENTITY);
             for (double value : camera.values()) {
                 out.writeDouble(value);
@@ -91,11 +85,7 @@ public record CoarseFlow(Records flow, FramePairing pairing) implements FrameSte
         });
     }
 
-    /**
-     * Cells along a side of the grid.
-     *
-     * @param length that side of the frame
-     */
+    /** Cells of the grid along a side of the frame that has this length. */
     public static int cells(int length, int width, int height) {
         int longest = Math.max(width, height);
         return longest <= CELLS ? length : Math.max(1, Math.round((float) length * CELLS / longest));

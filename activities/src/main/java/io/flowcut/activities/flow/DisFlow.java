@@ -1,10 +1,12 @@
 package io.flowcut.activities.flow;
 
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
@@ -30,12 +32,8 @@ public final class DisFlow implements FlowEstimator {
     private final FlowConfig config;
     private final boolean fine;
     private final DISOpticalFlow estimator;
-    private final Mat colour = new Mat();
-    private final Mat grey = new Mat();
-    /** The images that were used last, the latest first: a frame is in four pairs. */
-    private final Deque<Prepared> recent = new ArrayDeque<>();
-
-    private record Prepared(RgbImage image, Mat grey) {}
+    /** The images that were used last, in grey, the latest last: a frame is in four pairs. */
+    private final Map<RgbImage, Mat> recent = new LinkedHashMap<>(KEPT_IMAGES, 1, /* accessOrder= */ true);
 
     public DisFlow(FlowConfig config) {
         this(config, false);
@@ -64,69 +62,54 @@ public final class DisFlow implements FlowEstimator {
     /** Flow between two images of the same size, in pixels of the (perhaps reduced) field. Their pixels must not change. */
     @Override
     public FlowField estimate(RgbImage fromImage, RgbImage toImage) {
-        int width = fromImage.width();
-        int height = fromImage.height();
-        if (toImage.width() != width || toImage.height() != height) {
-            throw new IllegalArgumentException("images of different size: " + width + "x" + height + " and "
-                    + toImage.width() + "x" + toImage.height());
-        }
-        double scale = Math.min(1, config.maxSide() / (double) Math.max(width, height));
-        int reducedWidth = Math.max(1, (int) Math.round(width * scale));
-        int reducedHeight = Math.max(1, (int) Math.round(height * scale));
+        ImagePair pair = new ImagePair(fromImage, toImage);
+        FrameSize size = pair.from().size().within(config.maxSide());
         // OpenCV cuts an image into as many stripes as it has threads, and the result depends on their number.
         // Frames are worked on side by side instead.
         opencv_core.setNumThreads(1);
-        Mat from = prepared(fromImage, reducedWidth, reducedHeight);
-        Mat to = prepared(toImage, reducedWidth, reducedHeight);
+        Mat from = prepared(pair.from(), size);
+        Mat to = prepared(pair.to(), size);
         // A new Mat each time: OpenCV starts from what an old one of the same size holds.
         try (Mat flow = new Mat()) {
             estimator.calc(from, to, flow);
-            return new FlowField(reducedWidth, reducedHeight, vectors(flow, reducedWidth, reducedHeight));
+            return field(flow, size.width(), size.height());
         }
     }
 
-    private Mat prepared(RgbImage image, int width, int height) {
-        for (Iterator<Prepared> kept = recent.iterator(); kept.hasNext(); ) {
-            Prepared one = kept.next();
-            if (one.image().pixels() == image.pixels()) {
-                kept.remove();
-                recent.addFirst(one);
-                return one.grey();
-            }
+    private Mat prepared(RgbImage image, FrameSize size) {
+        Mat grey = recent.computeIfAbsent(image, any -> grey(image, size));
+        if (recent.size() > KEPT_IMAGES) {
+            Iterator<Mat> oldest = recent.values().iterator();
+            oldest.next().close();
+            oldest.remove();
         }
-        Mat target =
-                recent.size() < KEPT_IMAGES ? new Mat() : recent.removeLast().grey();
-        prepare(image, width, height, target);
-        recent.addFirst(new Prepared(image, target));
-        return target;
+        return grey;
     }
 
-    private void prepare(RgbImage image, int width, int height, Mat target) {
-        colour.create(image.height(), image.width(), opencv_core.CV_8UC3);
-        colour.data().put(image.pixels());
-        opencv_imgproc.cvtColor(colour, grey, opencv_imgproc.COLOR_RGB2GRAY);
-        if (width != image.width() || height != image.height()) {
-            try (Mat reduced = new Mat();
-                    Size size = new Size(width, height)) {
-                opencv_imgproc.resize(grey, reduced, size, 0, 0, opencv_imgproc.INTER_AREA);
-                reduced.copyTo(grey);
-            }
+    private static Mat grey(RgbImage image, FrameSize size) {
+        try (Mat colour = PlaneFilter.mat(image.pixels(), image.width(), image.height(), 3);
+                Mat full = new Mat();
+                Mat reduced = new Mat();
+                Size target = new Size(size.width(), size.height())) {
+            opencv_imgproc.cvtColor(colour, full, opencv_imgproc.COLOR_RGB2GRAY);
+            opencv_imgproc.resize(full, reduced, target, 0, 0, opencv_imgproc.INTER_AREA);
+            int right = Math.max(0, SMALLEST_SIDE - size.width());
+            int below = Math.max(0, SMALLEST_SIDE - size.height());
+            Mat framed = new Mat();
+            opencv_core.copyMakeBorder(reduced, framed, 0, below, 0, right, opencv_core.BORDER_REPLICATE);
+            return framed;
         }
-        int right = Math.max(0, SMALLEST_SIDE - width);
-        int below = Math.max(0, SMALLEST_SIDE - height);
-        opencv_core.copyMakeBorder(grey, target, 0, below, 0, right, opencv_core.BORDER_REPLICATE);
     }
 
-    private static float[] vectors(Mat flow, int width, int height) {
+    /** Without the border. */
+    private static FlowField field(Mat flow, int width, int height) {
         float[] vectors = new float[2 * width * height];
-        try (FloatPointer data = new FloatPointer(flow.data())) {
-            int stride = (int) flow.step1();
-            for (int row = 0; row < height; row++) {
-                data.position((long) row * stride);
-                data.get(vectors, row * 2 * width, 2 * width);
-            }
+        FloatPointer data = new FloatPointer(flow.data());
+        long stride = flow.step1();
+        for (int row = 0; row < height; row++) {
+            data.position(row * stride).get(vectors, row * 2 * width, 2 * width);
         }
-        return vectors;
+        return new FlowField(width, height, vectors);
     }
 
     @Override
@@ -142,8 +125,6 @@ public final class DisFlow implements FlowEstimator {
     @Override
     public void close() {
         estimator.close();
-        colour.close();
-        grey.close();
-        recent.forEach(one -> one.grey().close());
+        recent.values().forEach(Mat::close);
     }
 }

@@ -33,9 +33,8 @@ public final class FlowCodec {
 
     /** Encodes the flow of a frame; values beyond the range of a half are clipped to it, NaN and infinity stay. */
     public static byte[] encode(FlowPair flow) {
-        Optional<FlowField> any = flow.forward().or(flow::backward);
-        int width = any.map(FlowField::width).orElse(0);
-        int height = any.map(FlowField::height).orElse(0);
+        int width = flow.any().map(FlowField::width).orElse(0);
+        int height = flow.any().map(FlowField::height).orElse(0);
         int fields =
                 (flow.forward().isPresent() ? FORWARD : 0) + (flow.backward().isPresent() ? BACKWARD : 0);
         ByteBuffer buffer = ByteBuffer.allocate(HEADER + Integer.bitCount(fields) * 4 * width * height)

@@ -32,11 +32,8 @@ public final class FlowColourWheel {
         for (int i = 0, p = 0; i < vectors.length; i += 2, p += 3) {
             float dx = vectors[i] / scale;
             float dy = vectors[i + 1] / scale;
-            if (Float.isFinite(dx) && Float.isFinite(dy)) {
-                colour(dx, dy, pixels, p);
-            } else {
-                colour(0, 0, pixels, p);
-            }
+            boolean finite = Float.isFinite(dx) && Float.isFinite(dy);
+            colour(finite ? dx : 0, finite ? dy : 0, pixels, p);
         }
         return new RgbImage(field.width(), field.height(), pixels);
     }

@@ -9,11 +9,7 @@ public interface FlowEstimator extends FrameMethod {
     /** Flow from {@code from} to {@code to}; the field may be smaller than the images, with vectors in its own pixels. */
     FlowField estimate(RgbImage from, RgbImage to);
 
-    /**
-     * Flow of several pairs, all of whose images have the same size.
-     *
-     * @return one field a pair, in order
-     */
+    /** A field for each of several pairs, all of whose images have the same size. */
     default List<FlowField> estimateAll(List<ImagePair> pairs) {
         return pairs.stream().map(pair -> estimate(pair.from(), pair.to())).toList();
     }

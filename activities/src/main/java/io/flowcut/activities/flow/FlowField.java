@@ -1,5 +1,7 @@
 package io.flowcut.activities.flow;
 
+import io.flowcut.activities.image.FrameSize;
+
 /**
  * Dense optical flow.
  *
@@ -11,6 +13,10 @@ public record FlowField(int width, int height, float[] vectors) {
             throw new IllegalArgumentException(
                     "not a flow field of " + width + "x" + height + ": " + vectors.length + " values");
         }
+    }
+
+    public FrameSize size() {
+        return new FrameSize(width, height);
     }
 
     /** Length of a vector. {@link Math#hypot} takes twice as long, for numbers that no flow has. */

@@ -12,11 +12,6 @@ public final class FlowInverter {
     /** Below this change of both components, in pixels, a vector has arrived. */
     private static final float ARRIVED = 0.01f;
 
-    /**
-     * The flow from the second frame to the first.
-     *
-     * @param forward flow from the first frame to the second
-     */
     public FlowField process(FlowField forward) {
         int width = forward.width();
         int height = forward.height();

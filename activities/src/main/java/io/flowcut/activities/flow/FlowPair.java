@@ -13,16 +13,18 @@ public record FlowPair(Optional<FlowField> forward, Optional<FlowField> backward
     public static final FlowPair NONE = new FlowPair(Optional.empty(), Optional.empty());
 
     public FlowPair {
-        if (forward.isPresent() && backward.isPresent()) {
-            FlowField first = forward.get();
-            FlowField second = backward.get();
-            if (first.width() != second.width() || first.height() != second.height()) {
-                throw new IllegalArgumentException("flow fields of different size");
-            }
+        if (forward.isPresent()
+                && backward.isPresent()
+                && !forward.get().size().equals(backward.get().size())) {
+            throw new IllegalArgumentException("flow fields of different size");
         }
     }
 
-    /** Whether there is no flow at all. */
+    /** The field forward, or else the one backward. */
+    public Optional<FlowField> any() {
+        return forward.or(() -> backward);
+    }
+
     public boolean isEmpty() {
         return forward.isEmpty() && backward.isEmpty();
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Flow of each frame to both sides, or to the later frame alone; then the last frame of the video, which has no later one,
@@ -55,11 +56,7 @@ public final class FlowStep implements FrameStep<FlowStep.Pairs> {
         estimators = new Lending<>(estimator::get, FlowEstimator::close);
     }
 
-    /**
-     * The key of the flow of a chunk.
-     *
-     * @param estimator its {@linkplain FlowEstimator#identity identity}
-     */
+    /** @param estimator its {@linkplain FlowEstimator#identity identity} */
     public static StepKey key(VideoInfo video, FrameRange chunk, PipelineConfig config, String estimator) {
         return StepKey.of("flow", VERSION)
                 .input(video.digest())
@@ -86,11 +83,9 @@ public final class FlowStep implements FrameStep<FlowStep.Pairs> {
     /** Estimates all pairs of the frames at a time. */
     @Override
     public List<byte[]> compute(List<Pairs> inputs) {
-        List<ImagePair> wanted = new ArrayList<>(2 * inputs.size());
-        for (Pairs input : inputs) {
-            input.forward().ifPresent(wanted::add);
-            input.backward().ifPresent(wanted::add);
-        }
+        List<ImagePair> wanted = inputs.stream()
+                .flatMap(input -> Stream.concat(input.forward().stream(), input.backward().stream()))
+                .toList();
         Iterator<FlowField> fields =
                 estimators.with(one -> one.estimateAll(wanted)).iterator();
         List<byte[]> records = new ArrayList<>(inputs.size());

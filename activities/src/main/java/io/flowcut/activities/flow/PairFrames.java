@@ -7,8 +7,6 @@ import java.util.function.IntFunction;
 /**
  * The frames that the flow of a range needs: each is decoded once, in the order of the video, and held only until the
  * last pair that it belongs to: 2 * stride + 1 frames at a time.
- *
- * @param <F> what is held of a frame
  */
 public final class PairFrames<F> {
     private final IntFunction<F> source;

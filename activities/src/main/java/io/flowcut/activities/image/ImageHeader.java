@@ -30,10 +30,8 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
     private static final byte[] PNG_END = {0, 0, 0, 0, 'I', 'E', 'N', 'D', (byte) 0xae, 0x42, 0x60, (byte) 0x82};
 
     /**
-     * Reads the structure of an image.
+     * Reads the structure of a whole file, whose name is for messages.
      *
-     * @param file name for messages
-     * @param content the whole file
      * @return empty when the image is neither JPEG nor PNG
      * @throws FlowCutException of type BadInput when the file is empty, or ends early
      */
@@ -97,7 +95,7 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
                 deep = content[at + 16] == 16;
             }
             if (type.equals("eXIf")) {
-                orientation = ExifOrientation.of(content, at + 8, length);
+                orientation = Orientation.ofExif(content, at + 8, length);
             }
             data |= type.equals("IDAT") && length > 0;
             if (type.equals("IEND")) {
@@ -113,6 +111,7 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
 
     /** ITU T.81 annex B: marker segments from SOI to EOI; entropy-coded data follow each SOS. */
     private static ImageHeader jpeg(String file, byte[] content) {
+        ByteBuffer numbers = ByteBuffer.wrap(content);
         @Nullable FrameSize size = null;
         Orientation orientation = Orientation.AS_STORED;
         boolean exif = false;
@@ -136,18 +135,16 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
             if (at + 2 > content.length) {
                 throw truncated(file);
             }
-            int length = unsigned(content, at) << 8 | unsigned(content, at + 1);
+            int length = numbers.getChar(at);
             if (length < 2 || at + length > content.length) {
                 throw truncated(file);
             }
             if (isStartOfFrame(marker) && length >= 8) {
-                int height = unsigned(content, at + 3) << 8 | unsigned(content, at + 4);
-                int width = unsigned(content, at + 5) << 8 | unsigned(content, at + 6);
-                size = new FrameSize(width, height);
+                size = new FrameSize(numbers.getChar(at + 5), numbers.getChar(at + 3));
             }
             if (marker == APP1 && !exif && startsWith(content, at + 2, EXIF_SIGNATURE)) {
                 int data = at + 2 + EXIF_SIGNATURE.length;
-                orientation = ExifOrientation.of(content, data, at + length - data);
+                orientation = Orientation.ofExif(content, data, at + length - data);
                 exif = true;
             }
             scan |= marker == SOS;
@@ -157,13 +154,11 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
 
     /** Index of the code of the next marker, past entropy-coded data and fill bytes; -1 at the end of the file. */
     private static int nextMarker(byte[] content, int from) {
-        int at = from;
-        while (at + 1 < content.length) {
+        for (int at = from; at + 1 < content.length; at++) {
             int code = unsigned(content, at + 1);
             if (content[at] == (byte) 0xff && code != 0 && code != 0xff) {
                 return at + 1;
             }
-            at++;
         }
         return -1;
     }

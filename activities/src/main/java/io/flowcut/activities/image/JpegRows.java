@@ -23,7 +23,6 @@ final class JpegRows {
     /**
      * The number of rows that are there, counted from the top.
      *
-     * @param file name for messages
      * @param content the file, without the mark that ends the image
      * @throws IOException when nothing can be decoded
      */

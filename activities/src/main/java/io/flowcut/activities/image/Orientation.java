@@ -1,5 +1,15 @@
 package io.flowcut.activities.image;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import javax.imageio.ImageIO;
+import javax.imageio.ImageReader;
+import javax.imageio.plugins.tiff.BaselineTIFFTagSet;
+import javax.imageio.plugins.tiff.TIFFDirectory;
+import javax.imageio.plugins.tiff.TIFFField;
+import javax.imageio.stream.ImageInputStream;
+import javax.imageio.stream.MemoryCacheImageInputStream;
+
 /**
  * How a stored image is laid to be seen upright: first mirrored left to right or not, then turned.
  *
@@ -29,6 +39,21 @@ public record Orientation(boolean mirrored, int quarterTurns) {
         return mirrored ? new Orientation(false, (quarterTurns + 2) % 4) : this;
     }
 
+    /** What EXIF data say, which have the form of a TIFF file. Data that cannot be read say nothing, as viewers take them. */
+    static Orientation ofExif(byte[] content, int from, int length) {
+        ImageReader reader = ImageIO.getImageReadersByFormatName("tiff").next();
+        try (ImageInputStream exif = new MemoryCacheImageInputStream(new ByteArrayInputStream(content, from, length))) {
+            reader.setInput(exif);
+            TIFFField field = TIFFDirectory.createFromMetadata(reader.getImageMetadata(0))
+                    .getTIFFField(BaselineTIFFTagSet.TAG_ORIENTATION);
+            return field == null ? AS_STORED : ofExif(field.getAsInt(0));
+        } catch (IOException | RuntimeException e) {
+            return AS_STORED;
+        } finally {
+            reader.dispose();
+        }
+    }
+
     /** The orientation of a number from 1 to 8, as EXIF has it; any other number says nothing. */
     static Orientation ofExif(int number) {
         return switch (number) {
@@ -50,9 +75,8 @@ public record Orientation(boolean mirrored, int quarterTurns) {
 
     /** The image as it is seen. */
     public RgbImage apply(RgbImage image) {
-        FrameSize stored = new FrameSize(image.width(), image.height());
-        FrameSize upright = stored.turned(this);
-        return new RgbImage(upright.width(), upright.height(), apply(image.pixels(), stored, 3));
+        FrameSize upright = image.size().turned(this);
+        return new RgbImage(upright.width(), upright.height(), apply(image.pixels(), image.size(), 3));
     }
 
     /** The same for pixels of any number of bytes. */

@@ -17,6 +17,10 @@ public record RgbImage(int width, int height, byte[] pixels) {
         }
     }
 
+    public FrameSize size() {
+        return new FrameSize(width, height);
+    }
+
     public RgbImage cut(Box box) {
         return new RgbImage(box.width(), box.height(), box.cut(pixels, width, 3));
     }

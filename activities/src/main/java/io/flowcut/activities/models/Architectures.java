@@ -54,13 +54,21 @@ public final class Architectures {
      */
     public static <N extends AutoCloseable> Model<N> open(
             ModelRuntime runtime, String name, ModelCard.Kind kind, Class<N> type) {
-        ModelFolder folder = find(runtime.cache(), name);
+        ModelFolder folder = find(runtime.cache(), name, kind);
+        Architecture<?> architecture = of(folder);
+        return runtime.open(folder, architecture.loader().andThen(type::cast), architecture.callsAtOnce());
+    }
+
+    /** The folder that {@link #open} would open. */
+    public static ModelFolder find(ModelCache cache, String name, ModelCard.Kind kind) {
+        ModelFolder folder = find(cache, name);
         if (folder.card().kind() != kind) {
             throw missingModel(
                     folder.path(), "a model for " + folder.card().kind().word() + ", not for " + kind.word());
         }
-        Architecture<?> architecture = of(folder);
-        return runtime.open(folder, architecture.loader().andThen(type::cast), architecture.callsAtOnce());
+        // It refuses a network that FlowCut does not know.
+        of(folder);
+        return folder;
     }
 
     /** As {@link ModelCache#find}, whose refusal then says how a model of the hub is added. */

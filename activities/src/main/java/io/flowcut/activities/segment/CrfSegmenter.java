@@ -21,16 +21,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Refines masks that are given on a grid in every frame, by a dense CRF. */
-public final class CrfSegmenter implements Segmenter {
+public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) implements Segmenter {
     /** Refiners keep what depends on the size of the frames from chunk to chunk. With other settings, those of the last go. */
     private static final LoadingCache<CrfConfig, Lending<MaskRefiner>> REFINERS = Caffeine.newBuilder()
             .maximumSize(1)
             .executor(Runnable::run)
             .build(config -> new Lending<>(() -> new MaskRefiner(config), refiner -> {}));
-
-    private final Grid grid;
-    private final CrfConfig crf;
-    private final OutlineConfig outline;
 
     /** The size of the cells of a proposer's masks. */
     public enum Grid {
@@ -38,15 +34,10 @@ public final class CrfSegmenter implements Segmenter {
         FINE
     }
 
-    private CrfSegmenter(PipelineConfig config, Grid grid) {
-        this.grid = grid;
-        crf = grid == Grid.FINE ? narrowed(config.crf()) : config.crf();
-        outline = config.outline();
-    }
-
     /** The CRF, and SAM after it where the settings name one. */
     public static Segmenter of(PipelineConfig config, Grid grid, TrackingRules tracking, ModelRuntime runtime) {
-        CrfSegmenter crf = new CrfSegmenter(config, grid);
+        CrfConfig settings = grid == Grid.FINE ? narrowed(config.crf()) : config.crf();
+        CrfSegmenter crf = new CrfSegmenter(grid, settings, config.outline());
         return config.plan().samTracks()
                 ? new SamTrackingSegmenter(crf, config.outline().model(), tracking, runtime)
                 : crf;

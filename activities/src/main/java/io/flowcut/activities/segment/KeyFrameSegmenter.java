@@ -4,7 +4,10 @@ import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.segment.sam.BoxSegmenter;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
@@ -22,19 +25,14 @@ public final class KeyFrameSegmenter implements Segmenter {
 
     private final Optional<String> sam;
     private final ModelRuntime runtime;
-    private final Supplier<Optional<Found>> found;
-
-    private record Found(ModelUse use, String identity) {}
+    private final Supplier<Optional<ModelFolder>> found;
 
     private KeyFrameSegmenter(Optional<String> sam, ModelRuntime runtime) {
         this.sam = sam;
         this.runtime = runtime;
         // flowcut plan describes steps whose models are not there yet.
-        found = Suppliers.memoize(() -> sam.map(name -> {
-            try (BoxSegmenter segmenter = new BoxSegmenter(runtime, name)) {
-                return new Found(segmenter.model().use(), segmenter.model().identity());
-            }
-        }))::get;
+        found = Suppliers.memoize(
+                () -> sam.map(name -> Architectures.find(runtime.cache(), name, ModelCard.Kind.OUTLINE)))::get;
     }
 
     /** For a proposer all of whose objects have masks. */
@@ -48,7 +46,7 @@ public final class KeyFrameSegmenter implements Segmenter {
 
     /** Tells apart the networks that give other masks; empty without SAM. */
     public String identity() {
-        return found.get().map(Found::identity).orElse("");
+        return found.get().map(ModelFolder::identity).orElse("");
     }
 
     @Override
@@ -58,7 +56,7 @@ public final class KeyFrameSegmenter implements Segmenter {
 
     @Override
     public List<ModelUse> models() {
-        return found.get().map(Found::use).stream().toList();
+        return found.get().map(ModelFolder::use).stream().toList();
     }
 
     @Override

@@ -5,9 +5,10 @@ import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
-import io.flowcut.activities.flow.DisFlow;
+import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.segment.sam.SamRefiner;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.segment.sam.SamStep;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
@@ -15,7 +16,6 @@ import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.track.VideoMotion;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
-import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
@@ -34,9 +34,7 @@ final class SamTrackingSegmenter implements Segmenter {
     private final String name;
     private final TrackingRules tracking;
     private final ModelRuntime runtime;
-    private final Supplier<Found> found;
-
-    private record Found(ModelUse use, String identity) {}
+    private final Supplier<ModelFolder> found;
 
     SamTrackingSegmenter(CrfSegmenter crf, String name, TrackingRules tracking, ModelRuntime runtime) {
         this.crf = crf;
@@ -44,15 +42,7 @@ final class SamTrackingSegmenter implements Segmenter {
         this.tracking = tracking;
         this.runtime = runtime;
         // flowcut plan describes steps whose models are not there yet.
-        found = Suppliers.memoize(() -> {
-            try (SamRefiner refiner = open()) {
-                return new Found(refiner.model(), refiner.identity());
-            }
-        })::get;
-    }
-
-    private SamRefiner open() {
-        return new SamRefiner(runtime, name, new DisFlow(FlowConfig.DEFAULT));
+        found = Suppliers.memoize(() -> Architectures.find(runtime.cache(), name, ModelCard.Kind.OUTLINE))::get;
     }
 
     @Override
@@ -89,10 +79,7 @@ final class SamTrackingSegmenter implements Segmenter {
     public StepKey key(Proposals proposals, FrameRange window) {
         VideoKeys keys = proposals.keys();
         Stream<StepKey> refined = keys.chunksOf(window).stream().map(chunk -> crf.key(proposals, chunk));
-        return SamStep.key(
-                Stream.concat(Stream.of(keys.shots()), refined).toList(),
-                window,
-                found.get().identity());
+        return SamStep.key(Stream.concat(Stream.of(keys.shots()), refined).toList(), window, found.get());
     }
 
     @Override
@@ -108,10 +95,9 @@ final class SamTrackingSegmenter implements Segmenter {
             try (FrameSource source = host.videos().apply(video);
                     ChunkedRecords masks = keys.records(store, window.first(), chunk -> crf.key(proposals, chunk));
                     ChunkedRecords tokens = keys.records(store, window.first(), keys::tokens);
-                    VideoMotion motion = new VideoMotion(keys.records(store, window.first(), keys::coarseFlow));
-                    SamRefiner refiner = open()) {
+                    VideoMotion motion = new VideoMotion(keys.records(store, window.first(), keys::coarseFlow))) {
                 return new SamStep(video, source, masks, tokens, motion, tracking)
-                        .process(window, new Shots(store, keys).starts(), refiner, finished);
+                        .process(window, new Shots(store, keys).starts(), runtime, name, finished);
             }
         };
         return host.runner()

@@ -10,7 +10,9 @@ import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.flow.FramePairing;
 import io.flowcut.activities.flow.PairFrames;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
@@ -44,6 +46,28 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
     private final Records flow;
     private final Optional<ObjectnessNetwork> objectness;
 
+    /** A frame, and the same at the size of its flow: it is reduced once for itself and the frames beside it. */
+    static final class ScaledFrame {
+        private final RgbImage image;
+        private byte[] reduced = new byte[0];
+
+        ScaledFrame(RgbImage image) {
+            this.image = image;
+        }
+
+        RgbImage image() {
+            return image;
+        }
+
+        /** Its pixels at a smaller size, always the same one; not to be changed. */
+        synchronized byte[] reduced(int width, int height) {
+            if (reduced.length == 0) {
+                reduced = PlaneFilter.pixels(image, width, height);
+            }
+            return reduced;
+        }
+    }
+
     /** A frame and those that its flow leads to; the flow as its record, which is half as large as the fields. */
     public record Input(
             int number, ScaledFrame frame, Optional<ScaledFrame> previous, Optional<ScaledFrame> next, byte[] flow) {}
@@ -69,12 +93,7 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         frames = new PairFrames<>(frame -> new ScaledFrame(source.read(frame)), pairing, chunk);
     }
 
-    /**
-     * The key of the tokens of a chunk.
-     *
-     * @param flow key of its flow
-     * @param objectness digest of the objectness network, or nothing
-     */
+    /** @param objectness digest of the objectness network, or nothing */
     public static StepKey key(StepKey flow, String objectness) {
         return StepKey.of("tokens", VERSION).input(flow.hex()).input(objectness);
     }
@@ -106,14 +125,15 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
                 || input.next().isPresent() != flow.forward().isPresent()) {
             throw new IllegalArgumentException("a flow and the frame that it leads to come together");
         }
-        Optional<FlowField> any = flow.forward().or(flow::backward);
-        int width = any.map(FlowField::width).orElse(input.frame().image().width());
-        int height = any.map(FlowField::height).orElse(input.frame().image().height());
+        FrameSize size =
+                flow.any().map(FlowField::size).orElse(input.frame().image().size());
+        int width = size.width();
+        int height = size.height();
         int rows = FrameTokens.along(height, width, height, FrameTokens.LONGEST);
         int columns = FrameTokens.along(width, width, height, FrameTokens.LONGEST);
         byte[] frame = input.frame().reduced(width, height);
         float[] least = new float[width * height];
-        Arrays.fill(least, any.isPresent() ? 1 : 0);
+        Arrays.fill(least, flow.isEmpty() ? 0 : 1);
         input.next().ifPresent(next -> support(frame, next, flow.forward().orElseThrow(), least));
         input.previous()
                 .ifPresent(previous -> support(frame, previous, flow.backward().orElseThrow(), least));

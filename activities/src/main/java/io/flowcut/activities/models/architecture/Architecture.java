@@ -20,7 +20,6 @@ import java.util.function.Function;
  * @param loader the digest is checked before it is called
  * @param trial holds what a model computes against what such a model is for
  * @param callsAtOnce on a CPU; 1 where a call keeps all cores busy, or {@code ModelRuntime.ONE_CALL_A_CORE}
- * @param <N> the network in memory
  */
 public record Architecture<N extends AutoCloseable>(
         ModelCard.Kind kind,

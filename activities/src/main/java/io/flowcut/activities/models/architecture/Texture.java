@@ -46,11 +46,7 @@ public final class Texture {
         }
     }
 
-    /**
-     * A part of it.
-     *
-     * @param blueFirst whether red and blue are exchanged
-     */
+    /** @param blueFirst whether red and blue are exchanged */
     public RgbImage part(int left, int top, int partWidth, int partHeight, boolean blueFirst) {
         byte[] pixels = new byte[3 * partWidth * partHeight];
         for (int y = 0, i = 0; y < partHeight; y++) {

@@ -1,14 +1,13 @@
 package io.flowcut.activities.models.dinov2;
 
 import ai.djl.pytorch.jni.JniUtils;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.models.layers.Tensor;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -38,32 +37,23 @@ final class SideBySide implements AutoCloseable {
         });
         int usual = JniUtils.getNumThreads();
         threads.prestartAllCoreThreads();
-        try {
-            started.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.awaitUninterruptibly(started);
         // The engine gives new threads the number that was set last, by whichever thread.
         JniUtils.setNumThreads(usual);
     }
 
     /** @param network takes and gives a batch of one; called by several threads at a time */
     Tensor run(Tensor batch, UnaryOperator<Tensor> network) {
-        List<Callable<Tensor>> images = IntStream.range(0, batch.length(0))
-                .<Callable<Tensor>>mapToObj(i -> () -> network.apply(batch.item(i)))
+        List<CompletableFuture<Tensor>> images = IntStream.range(0, batch.length(0))
+                .mapToObj(i -> CompletableFuture.supplyAsync(() -> network.apply(batch.item(i)), threads))
                 .toList();
         try {
-            List<Tensor> results = new ArrayList<>();
-            for (Future<Tensor> result : threads.invokeAll(images)) {
-                results.add(result.get());
-            }
-            return Tensor.concat(results);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted between images", e);
-        } catch (ExecutionException e) {
+            // All of them end before a failure is thrown, after which the weights may be freed.
+            CompletableFuture.allOf(images.toArray(CompletableFuture<?>[]::new)).join();
+        } catch (CompletionException e) {
             throw Failures.causeOf(e);
         }
+        return Tensor.concat(images.stream().map(CompletableFuture::join).toList());
     }
 
     @Override

@@ -48,11 +48,7 @@ final class FlowTrial {
                 model.card().name(), 1, Math.max(SMALLEST_SIDE, trial.flow().maxSide()));
     }
 
-    /**
-     * A movement of the image's content in pixels.
-     *
-     * @param tall whether the image is as tall as others are wide
-     */
+    /** A movement of the image's content in pixels; a tall image is as tall as others are wide. */
     private record Movement(int x, int y, boolean tall) {}
 
     /**

@@ -3,6 +3,7 @@ package io.flowcut.activities.models.flownet;
 import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.ImagePair;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.layers.Tensor;
@@ -116,9 +117,8 @@ public final class NetworkFlow implements FlowEstimator {
     }
 
     private ImageSize fieldSize(int width, int height) {
-        double scale = Math.min(1, config.maxSide() / (double) Math.max(width, height));
-        return new ImageSize(
-                Math.max(1, (int) Math.round(height * scale)), Math.max(1, (int) Math.round(width * scale)));
+        FrameSize size = new FrameSize(width, height).within(config.maxSide());
+        return new ImageSize(size.height(), size.width());
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import org.apache.commons.lang3.function.FailableSupplier;
 
 /**
  * Loads one file into the cache. What has come lies beside the blob until it is whole and its digest is right, and the next
@@ -28,6 +29,7 @@ final class BlobDownload {
 
     private static final long PAUSE_MILLISECONDS = 500;
     private static final int BUFFER = 1 << 16;
+    private static final long MEGABYTE = 1_000_000;
 
     private final HubConnection hub;
     private final RemoteFile file;
@@ -74,14 +76,10 @@ final class BlobDownload {
         if (free > 0 && needed > free) {
             throw FlowCutException.storage(
                     "model " + file.model(),
-                    "no space left on the disk: " + file.name() + " needs " + megabytes(needed) + " MB more in "
-                            + blob.getParent() + ", and " + megabytes(free) + " MB are free",
+                    "no space left on the disk: " + file.name() + " needs " + needed / MEGABYTE + " MB more in "
+                            + blob.getParent() + ", and " + free / MEGABYTE + " MB are free",
                     null);
         }
-    }
-
-    private static long megabytes(long bytes) {
-        return bytes / 1_000_000;
     }
 
     /** A connection that breaks is taken up again as long as something comes. */
@@ -127,12 +125,13 @@ final class BlobDownload {
     }
 
     private void receive(long from) throws IOException, NetworkException {
-        Content content = open(from);
+        Content content = overNetwork(() -> hub.open(file, from));
         try (InputStream in = content.stream();
                 FileChannel out = FileChannel.open(partial, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             byte[] buffer = new byte[BUFFER];
             long at = content.start();
-            for (int read = read(in, buffer); read >= 0; read = read(in, buffer)) {
+            FailableSupplier<Integer, IOException> next = () -> in.read(buffer);
+            for (int read = overNetwork(next); read >= 0; read = overNetwork(next)) {
                 ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, read);
                 while (bytes.hasRemaining()) {
                     at += out.write(bytes, at);
@@ -145,17 +144,9 @@ final class BlobDownload {
         }
     }
 
-    private Content open(long from) throws NetworkException {
+    private static <T> T overNetwork(FailableSupplier<T, IOException> call) throws NetworkException {
         try {
-            return hub.open(file, from);
-        } catch (IOException e) {
-            throw new NetworkException(e);
-        }
-    }
-
-    private static int read(InputStream in, byte[] buffer) throws NetworkException {
-        try {
-            return in.read(buffer);
+            return call.get();
         } catch (IOException e) {
             throw new NetworkException(e);
         }

@@ -4,7 +4,6 @@ import io.flowcut.mlflow.Proxies;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.apache.commons.lang3.math.NumberUtils;
 
 /**
  * Where the hub and its cache are, by the variables that the hub's own tools read.
@@ -114,9 +114,7 @@ public record HubOptions(
             if (!value.matches("[0-9]+")) {
                 throw refused(name, "whole seconds");
             }
-            long seconds = new BigInteger(value)
-                    .min(BigInteger.valueOf(LONGEST.toSeconds()))
-                    .longValue();
+            long seconds = Math.min(LONGEST.toSeconds(), NumberUtils.toLong(value, Long.MAX_VALUE));
             // None is no patience at all, which the hub's own tools take for a value that is not set.
             return Duration.ofSeconds(seconds == 0 ? Long.parseLong(SECONDS) : seconds);
         }

@@ -4,7 +4,6 @@ import io.flowcut.activities.models.hub.HubConnection.Listing;
 import io.flowcut.activities.models.hub.HubConnection.RemoteFile;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -42,9 +41,7 @@ public final class HuggingFaceHub {
         if (!isName(model)) {
             throw HubFailure.missing(model, "the hub has no such names; one is facebook/dinov2-small");
         }
-        for (String path : files) {
-            checkPath(model, path);
-        }
+        files.forEach(path -> checkPath(model, path));
         checkPath(model, revision);
         HubCache cache = new HubCache(options.cache(), model);
         Request request = new Request(model, revision, List.copyOf(files), cache);
@@ -52,7 +49,10 @@ public final class HuggingFaceHub {
         if (!options.offline().isEmpty()) {
             return offline(request, known);
         }
-        if (known.equals(Optional.of(revision)) && cache.knows(revision, request.withCard())) {
+        // The card tells the licence when nobody can be asked.
+        if (known.equals(Optional.of(revision))
+                && cache.knows(revision, files)
+                && cache.knows(revision, List.of(Licence.CARD))) {
             return request.cached(revision, "");
         }
         boolean whole = known.isPresent() && cache.knows(known.get(), files);
@@ -72,12 +72,6 @@ public final class HuggingFaceHub {
     }
 
     private record Request(String model, String revision, List<String> files, HubCache cache) {
-        /** The card tells the licence when nobody can be asked. */
-        List<String> withCard() {
-            List<String> all = new ArrayList<>(files);
-            all.add(Licence.CARD);
-            return all;
-        }
 
         Snapshot cached(String commit, String offline) {
             return snapshot(commit, Licence.of(cache.file(commit, Licence.CARD)), offline);

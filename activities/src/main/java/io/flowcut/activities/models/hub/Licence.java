@@ -9,7 +9,6 @@ import java.util.regex.Pattern;
 
 /** The word for a model's licence, from its card: the hub gives the card's head as JSON, the cache has the card itself. */
 final class Licence {
-    /** The card. */
     static final String CARD = "README.md";
 
     private static final String UNKNOWN = "unknown";

@@ -19,11 +19,7 @@ public record Snapshot(String model, String commit, String licence, Map<String, 
         files = Collections.unmodifiableMap(new LinkedHashMap<>(files));
     }
 
-    /**
-     * A file that there has to be.
-     *
-     * @throws FlowCutException of type MissingModel that says why it is not there
-     */
+    /** @throws FlowCutException of type MissingModel that says why it is not there */
     public Path file(String name) {
         Path file = files.get(name);
         if (file == null) {

@@ -71,9 +71,7 @@ final class Backbone extends Layer {
     private final Normalization firstNorm;
     private final List<List<Block>> stages = new ArrayList<>();
 
-    /**
-     * @param frozen whether normalisation is that of given weights and stays; else groups of channels are normalised
-     */
+    /** @param frozen whether normalisation is that of given weights and stays; else groups of channels are normalised */
     Backbone(Kind kind, boolean frozen, boolean motion, boolean descriptors) {
         IntFunction<Normalization> norm = frozen
                 ? FrozenNormalization::new
@@ -99,20 +97,12 @@ final class Backbone extends Layer {
         }
     }
 
-    /**
-     * The features of all strides.
-     *
-     * @return (N, C_i, H / s, W / s) for the strides s = 2, 4, 8, 16, 32
-     */
+    /** (N, C_i, H / s, W / s) for the strides s = 2, 4, 8, 16, 32. */
     List<NDArray> features(Pass pass, ClipInput.Tensors input) {
         NDArray pictures = input.pictures();
-        NDArray value;
+        NDArray value = first.apply(pass, motion.isPresent() ? pictures.get(":, 0:3") : pictures);
         if (motion.isPresent()) {
-            NDArray colours = pictures.get(":, 0:3");
-            NDArray motions = pictures.get(":, 3:");
-            value = first.apply(pass, colours).add(motion.orElseThrow().apply(pass, motions));
-        } else {
-            value = first.apply(pass, pictures);
+            value = value.add(motion.get().apply(pass, pictures.get(":, 3:")));
         }
         value = Activation.relu(firstNorm.apply(pass, value));
         List<NDArray> features = new ArrayList<>();
@@ -172,8 +162,7 @@ final class Backbone extends Layer {
                 value = path.get(i).apply(pass, value);
                 value = i < path.size() - 1 ? Activation.relu(value) : value;
             }
-            NDArray shortcut =
-                    downsample.isPresent() ? downsample.orElseThrow().apply(pass, input) : pass.compute(input);
+            NDArray shortcut = downsample.map(map -> map.apply(pass, input)).orElseGet(() -> pass.compute(input));
             return Activation.relu(value.add(shortcut));
         }
     }

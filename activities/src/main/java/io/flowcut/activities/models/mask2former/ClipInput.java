@@ -3,6 +3,7 @@ package io.flowcut.activities.models.mask2former;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.Shape;
+import com.google.common.primitives.Bytes;
 import io.flowcut.activities.flow.CameraMotion;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowField;
@@ -77,11 +78,7 @@ public final class ClipInput implements AutoCloseable {
                                 .transpose(0, 3, 1, 2)));
     }
 
-    /**
-     * What the network sees of some clips.
-     *
-     * @param frames frames of each, T
-     */
+    /** What the network sees of some clips of so many frames. */
     public Values values(List<ClipFrames> clips, int frames) {
         int clipSize = frames * channels() * height * width;
         float[] values = new float[clips.size() * clipSize];
@@ -100,11 +97,10 @@ public final class ClipInput implements AutoCloseable {
     }
 
     private static float[] descriptors(List<ClipFrames> clips) {
-        int size = clips.get(0).descriptors().length;
-        float[] values = new float[clips.size() * size];
+        byte[] bytes = Bytes.concat(clips.stream().map(ClipFrames::descriptors).toArray(byte[][]::new));
+        float[] values = new float[bytes.length];
         for (int i = 0; i < values.length; i++) {
-            values[i] =
-                    (clips.get(i / size).descriptors()[i % size] & 0xff) / DESCRIPTOR_LEVELS - 128 / DESCRIPTOR_LEVELS;
+            values[i] = (bytes[i] & 0xff) / DESCRIPTOR_LEVELS - 128 / DESCRIPTOR_LEVELS;
         }
         return values;
     }

@@ -8,9 +8,11 @@ import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.objects.HungarianAssignment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * Finds for every object of a clip the query that stands for it in all frames: the cheapest one-to-one assignment, for
@@ -49,11 +51,10 @@ record ClipMatcher(int points) {
      * @param masks the masks of the targets in one row of numbers
      */
     Matches match(Predictions predictions, ClipTargets targets, NDArray masks, SplittableRandom random) {
-        List<List<Pair>> pairs = new ArrayList<>();
+        List<List<Pair>> pairs = Stream.<List<Pair>>generate(ArrayList::new)
+                .limit(predictions.layers())
+                .toList();
         BitSet unknown = new BitSet();
-        for (int layer = 0; layer < predictions.layers(); layer++) {
-            pairs.add(new ArrayList<>());
-        }
         for (int clip = 0; clip < targets.clips(); clip++) {
             int objects = targets.instances()[clip];
             if (objects > 0) {
@@ -88,21 +89,12 @@ record ClipMatcher(int points) {
         NDArray x = PointSampler.random(manager, random, 1, points);
         NDArray y = PointSampler.random(manager, random, 1, points);
         long[] places = new long[layers * queries * frames];
-        int at = 0;
-        for (int layer = 0; layer < layers; layer++) {
-            for (int query = 0; query < queries; query++) {
-                for (int t = 0; t < frames; t++) {
-                    places[at++] = predictions.offset(layer, clip, t, query);
-                }
-            }
-        }
+        Arrays.setAll(places, i -> predictions.offset(i / frames / queries, clip, i % frames, i / frames % queries));
         NDArray logits = new PointSampler(x, y, predictions.height(), predictions.width())
                 .sample(predictions.masks(), EngineArrays.create(manager, places, new Shape(places.length, 1)))
                 .reshape(layers, queries, (long) frames * points);
         long[] truths = new long[objects * frames];
-        for (int i = 0; i < truths.length; i++) {
-            truths[i] = targets.offset(targets.before(clip) + i / frames, i % frames);
-        }
+        Arrays.setAll(truths, i -> targets.offset(targets.before(clip) + i / frames, i % frames));
         NDArray truth = new PointSampler(x, y, targets.height(), targets.width())
                 .sample(masks, EngineArrays.create(manager, truths, new Shape(truths.length, 1)))
                 .reshape(objects, (long) frames * points);

@@ -1,12 +1,9 @@
 package io.flowcut.activities.models.mask2former;
 
 /**
- * What the model sees in one clip: Q queries, each an object through all frames or nothing.
+ * What the model sees in one clip: Q queries, each an object through all T frames or nothing.
  *
- * @param queries number of queries Q
- * @param frames number of frames T
- * @param height height of a mask h, a quarter of the network's input
- * @param width width of a mask w
+ * @param height of a mask, h: a quarter of the network's input, as its width w is
  * @param scores (Q): probability in [0, 1] that the query is an object
  * @param maskLogits (Q, T, h, w): above 0 inside the object
  */

@@ -32,11 +32,7 @@ final class ClipPredictor implements InstanceModel.Predictor<ClipPredictor.Clip>
     private final PropagatedFeatures propagation = new PropagatedFeatures();
     private final Map<Integer, PatchDescriptors> seen = new HashMap<>();
 
-    /**
-     * A frame with those that the model sees beside it.
-     *
-     * @param frame its place in the clip
-     */
+    /** A clip, and the place in it of the frame that is predicted. */
     record Clip(int frame, ClipFrames pictures) {}
 
     ClipPredictor(VideoInfo video, IntFunction<RgbImage> source, double minScore, ClipModel model) {

@@ -1,9 +1,11 @@
 package io.flowcut.activities.models.mask2former;
 
+import com.google.common.primitives.Bytes;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The truth of a batch of clips.
@@ -17,20 +19,14 @@ record ClipTargets(int frames, int height, int width, int[] instances, BitSet co
     /** The truth of clips of one size. */
     static ClipTargets of(List<TrainingClip> clips) {
         TrainingClip first = clips.get(0);
-        int[] instances = new int[clips.size()];
+        int[] instances = clips.stream().mapToInt(TrainingClip::instances).toArray();
         BitSet complete = new BitSet();
-        int size = 0;
-        for (int i = 0; i < instances.length; i++) {
-            instances[i] = clips.get(i).instances();
-            complete.set(i, clips.get(i).complete());
-            size += clips.get(i).masks().length;
-        }
-        float[] masks = new float[size];
-        int at = 0;
-        for (TrainingClip clip : clips) {
-            for (byte pixel : clip.masks()) {
-                masks[at++] = pixel;
-            }
+        IntStream.range(0, clips.size())
+                .forEach(i -> complete.set(i, clips.get(i).complete()));
+        byte[] pixels = Bytes.concat(clips.stream().map(TrainingClip::masks).toArray(byte[][]::new));
+        float[] masks = new float[pixels.length];
+        for (int i = 0; i < masks.length; i++) {
+            masks[i] = pixels[i];
         }
         return new ClipTargets(first.frames(), first.height(), first.width(), instances, complete, masks);
     }

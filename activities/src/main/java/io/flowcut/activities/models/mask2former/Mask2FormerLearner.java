@@ -14,10 +14,10 @@ import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 
 /** Trains a Mask2Former, with its backbone, on clips. */
 public final class Mask2FormerLearner implements Learner {
@@ -63,10 +63,10 @@ public final class Mask2FormerLearner implements Learner {
 
     /** Reads a batch and looks for motion in it, which is the longer part, while the network is at work on the one before. */
     private Batch read(long position) {
-        List<TrainingClip> batch = new ArrayList<>();
-        for (int i = 0; i < config.loop().batch(); i++) {
-            batch.add(clips.clip(position + i));
-        }
+        List<TrainingClip> batch = LongStream.range(
+                        position, position + config.loop().batch())
+                .mapToObj(clips::clip)
+                .toList();
         List<ClipFrames> frames = batch.stream().map(TrainingClip::pictures).toList();
         return new Batch(batch, input.values(frames, batch.get(0).frames()));
     }

@@ -77,37 +77,31 @@ final class MaskDecoder extends Layer {
         NDArray foreground = Pass.exact(pyramid.foreground()).reshape(clips, frames, 1, size.get(2), size.get(3));
         NDArray value = pass.exact(content).expandDims(0).broadcast(new Shape(clips, queries, channels));
         NDArray asked = pass.exact(places).expandDims(0);
-        List<NDArray> classLogits = new ArrayList<>();
-        List<NDArray> maskLogits = new ArrayList<>();
-        predict(pass, value, fine, foreground, classLogits, maskLogits);
+        NetworkOutput output = new NetworkOutput(new ArrayList<>(), new ArrayList<>());
+        predict(pass, value, fine, foreground, output);
         for (int i = 0; i < layers.size(); i++) {
             int level = i % LEVELS;
-            NDArray bias = bias(maskLogits.get(i), pyramid.attended().get(level).getShape());
+            NDArray bias = bias(
+                    output.maskLogits().get(i), pyramid.attended().get(level).getShape());
             value = layers.get(i).decode(pass, value, asked, keys.get(level), tokens.get(level), bias);
-            predict(pass, value, fine, foreground, classLogits, maskLogits);
+            predict(pass, value, fine, foreground, output);
         }
-        return new NetworkOutput(classLogits, maskLogits);
+        return output;
     }
 
     /** Classes (B, Q, 2) and masks (B, T, Q, h, w) of queries (B, Q, C), both FLOAT32. */
-    private void predict(
-            Pass pass,
-            NDArray value,
-            NDArray fine,
-            NDArray foreground,
-            List<NDArray> classLogits,
-            List<NDArray> maskLogits) {
+    private void predict(Pass pass, NDArray value, NDArray fine, NDArray foreground, NetworkOutput output) {
         NDArray normal = norm.apply(pass, value);
-        classLogits.add(Pass.exact(classes.apply(pass, normal)));
-        NDArray code = normal;
-        for (int i = 0; i < embedding.size(); i++) {
-            code = embedding.get(i).apply(pass, code);
-            code = i < embedding.size() - 1 ? Activation.relu(code) : code;
+        output.classLogits().add(Pass.exact(classes.apply(pass, normal)));
+        NDArray code = embedding.get(0).apply(pass, normal);
+        for (Dense map : embedding.subList(1, embedding.size())) {
+            code = map.apply(pass, Activation.relu(code));
         }
         Shape shape = foreground.getShape();
         NDArray products = Pass.exact(code.expandDims(1).matMul(fine));
-        maskLogits.add(products.reshape(shape.get(0), shape.get(1), queries, shape.get(3), shape.get(4))
-                .add(foreground));
+        output.maskLogits()
+                .add(products.reshape(shape.get(0), shape.get(1), queries, shape.get(3), shape.get(4))
+                        .add(foreground));
     }
 
     /**

@@ -7,11 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * Keeps the queries of a model that are objects: sure enough, large enough, and each object once.
- *
- * @param minScore score that an object must reach
- */
+/** Keeps the queries of a model that are objects: sure enough, large enough, and each object once. */
 record ObjectFilter(double minScore) {
     /** Two queries whose masks have this IoU are the same object; the surer one stays. */
     private static final double SAME = 0.6;
@@ -121,9 +117,7 @@ record ObjectFilter(double minScore) {
         boolean[] joined = new boolean[masks.size()];
         boolean[] part = new boolean[masks.size()];
         for (int i = 0; i < joined.length; i++) {
-            if (objects.get(i).score() >= minScore) {
-                joined[i] = findParts(masks, i, part);
-            }
+            joined[i] = objects.get(i).score() >= minScore && findParts(masks, i, part);
         }
         List<ClipObject> separate = new ArrayList<>();
         for (int i = 0; i < joined.length; i++) {

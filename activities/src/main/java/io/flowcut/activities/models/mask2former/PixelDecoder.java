@@ -9,6 +9,7 @@ import io.flowcut.activities.models.layers.Layers.GroupNormalization;
 import io.flowcut.activities.models.layers.Layers.Normalization;
 import io.flowcut.activities.models.layers.Pass;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -67,12 +68,8 @@ final class PixelDecoder extends Layer {
         for (int level = 0; level < LEVELS; level++) {
             levels.add(laterals.get(level).apply(pass, features.get(level + 1)));
         }
-        if (encoder.isPresent()) {
-            List<NDArray> encoded = encoder.orElseThrow().encode(pass, levels.subList(1, LEVELS));
-            for (int level = 1; level < LEVELS; level++) {
-                levels.set(level, encoded.get(level - 1));
-            }
-        }
+        List<NDArray> attended = levels.subList(1, LEVELS);
+        encoder.ifPresent(layers -> Collections.copy(attended, layers.encode(pass, attended)));
         for (int level = LEVELS - 2; level >= 0; level--) {
             NDArray lateral = levels.get(level);
             NDArray coarse = Layers.scale(levels.get(level + 1), lateral.getShape());

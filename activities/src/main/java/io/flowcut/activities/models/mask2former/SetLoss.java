@@ -12,6 +12,7 @@ import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 
 /**
  * The loss of Mask2Former for video: queries are matched to objects over the whole clip, then classes, and masks at points
@@ -19,7 +20,7 @@ import java.util.SplittableRandom;
  * terms are means over objects and frames. All constants are the paper's. A query that found what no label covers is not told
  * that it is wrong.
  */
-final class SetLoss {
+record SetLoss(int points) {
     /** Weight of the class, in the loss and in the cost of matching. */
     static final double CLASS_WEIGHT = 2;
 
@@ -32,21 +33,13 @@ final class SetLoss {
     /** Share of the points that is taken for its uncertainty; the rest is random. */
     private static final double UNCERTAIN = 0.75;
 
-    private final int points;
-    private final ClipMatcher matcher;
-
-    public SetLoss(int points) {
-        this.points = points;
-        this.matcher = new ClipMatcher(points);
-    }
-
     /** @param random decides the points */
     public MaskLoss.Terms of(NetworkOutput output, List<TrainingClip> clips, SplittableRandom random) {
         Predictions predictions = Predictions.of(output);
         ClipTargets targets = ClipTargets.of(clips);
         NDManager manager = predictions.masks().getManager();
         NDArray truth = EngineArrays.create(manager, targets.masks(), new Shape(targets.masks().length));
-        ClipMatcher.Matches matches = matcher.match(predictions.fixed(), targets, truth, random);
+        ClipMatcher.Matches matches = new ClipMatcher(points).match(predictions.fixed(), targets, truth, random);
         List<List<ClipMatcher.Pair>> pairs = matches.pairs();
         NDArray classes = EngineArrays.scale(classification(predictions.classes(), matches), CLASS_WEIGHT);
         NDArray masks;
@@ -144,24 +137,21 @@ final class SetLoss {
         NDArray candidateX = PointSampler.random(manager, random, rows.count(), candidates);
         NDArray candidateY = PointSampler.random(manager, random, rows.count(), candidates);
         NDArray chosen = mostUncertain(predictions.fixed(), rows, candidateX, candidateY, uncertain);
-        Shape all = new Shape(predictions.layers(), rows.count(), candidates);
-        Shape others = new Shape(predictions.layers(), rows.count(), points - uncertain);
         NDArray otherX = PointSampler.random(manager, random, rows.count(), points - uncertain);
         NDArray otherY = PointSampler.random(manager, random, rows.count(), points - uncertain);
-        NDArray x = candidateX
-                .expandDims(0)
-                .broadcast(all)
-                .gather(chosen, 2)
-                .concat(otherX.expandDims(0).broadcast(others), 2);
-        NDArray y = candidateY
-                .expandDims(0)
-                .broadcast(all)
-                .gather(chosen, 2)
-                .concat(otherY.expandDims(0).broadcast(others), 2);
+        NDArray x = coordinates(candidateX, chosen, otherX);
+        NDArray y = coordinates(candidateY, chosen, otherY);
         return new Compared(
                 new PointSampler(x, y, predictions.height(), predictions.width())
                         .sample(predictions.masks(), rows.predicted()),
                 new PointSampler(x, y, targets.height(), targets.width()).sample(truth, rows.target()));
+    }
+
+    /** (L, R, N): for each layer the candidates (R, C) that it has chosen, and then the others, which all layers share. */
+    private static NDArray coordinates(NDArray candidates, NDArray chosen, NDArray others) {
+        UnaryOperator<NDArray> forAll = rows ->
+                rows.expandDims(0).broadcast(chosen.getShape().slice(0, 1).addAll(rows.getShape()));
+        return forAll.apply(candidates).gather(chosen, 2).concat(forAll.apply(others), 2);
     }
 
     /** The candidates with logits nearest to 0: (L, R, count) indices. */

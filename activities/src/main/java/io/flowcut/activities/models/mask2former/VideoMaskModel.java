@@ -13,11 +13,7 @@ public interface VideoMaskModel extends AutoCloseable {
 
     boolean needsDescriptors();
 
-    /**
-     * Predicts some clips of the same length at a time.
-     *
-     * @param clips frames in order, any number from 1
-     */
+    /** Predicts some clips of the same length, which may be any from 1. */
     List<ClipPrediction> predict(List<ClipFrames> clips);
 
     @Override

@@ -31,16 +31,11 @@ public final class BatchSize {
         this.size = new AtomicInteger(size);
     }
 
-    /**
-     * As many items as fit into memory.
-     *
-     * @return at least 1
-     */
+    /** As many items as fit into memory, but at least 1. */
     public static int fitting(long memory, long perItem, int most) {
         return (int) Math.max(1, Math.min(most, memory / Math.max(1, perItem)));
     }
 
-    /** Items at a time, now. */
     public int size() {
         return size.get();
     }

@@ -1,11 +1,13 @@
 package io.flowcut.activities.models.runtime;
 
 import ai.djl.util.cuda.CudaUtils;
+import com.google.common.base.Suppliers;
 import com.sun.jna.NativeLibrary;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +27,10 @@ public record Cuda(int gpus, Optional<String> obstacle) {
     private static final int NO_DEVICE = 100;
 
     /** Asked once a process: DJL, too, looks for the runtime only once. */
-    private static final class Machine {
-        static final Cuda FOUND = probe();
-    }
+    private static final Supplier<Cuda> MACHINE = Suppliers.memoize(Cuda::probe)::get;
 
     public static Cuda ofThisMachine() {
-        return Machine.FOUND;
+        return MACHINE.get();
     }
 
     /** The devices in words. */

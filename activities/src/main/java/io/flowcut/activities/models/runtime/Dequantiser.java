@@ -60,14 +60,12 @@ final class Dequantiser {
     /** The activations stay as they are, with a scale of 1 and a zero point of 0. */
     private void keepFloats(NodeProto quantise) {
         add("Identity", quantise.getOutput(0), quantise.getInput(0));
-        graph.addInitializerBuilder()
-                .setName(quantise.getOutput(1))
-                .setDataType(FLOAT)
-                .addFloatData(1);
-        graph.addInitializerBuilder()
-                .setName(quantise.getOutput(2))
-                .setDataType(FLOAT)
-                .addFloatData(0);
+        constant(quantise.getOutput(1), 1);
+        constant(quantise.getOutput(2), 0);
+    }
+
+    private void constant(String name, float value) {
+        graph.addInitializerBuilder().setName(name).setDataType(FLOAT).addFloatData(value);
     }
 
     /** A factor of a product less its zero point. Of weights, the engine computes that once. */

@@ -76,12 +76,7 @@ public final class Engines {
         return threads;
     }
 
-    /**
-     * The engine of this name, loaded.
-     *
-     * @param name {@link #PYTORCH} or {@link #ONNX_RUNTIME}
-     * @throws FlowCutException of type NativeLibrary when its native libraries do not load on this machine
-     */
+    /** @throws FlowCutException of type NativeLibrary when its native libraries do not load on this machine */
     public Engine load(String name) {
         try {
             return name.equals(PYTORCH) ? PyTorchLibraries.load() : OnnxRuntimeLibraries.load();

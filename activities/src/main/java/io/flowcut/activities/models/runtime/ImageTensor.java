@@ -4,6 +4,7 @@ import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ModelCard;
+import java.util.Arrays;
 import java.util.List;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
@@ -32,11 +33,9 @@ public final class ImageTensor {
     }
 
     /**
-     * A batch of images.
+     * A batch of images, resized to this height and width.
      *
      * @param images at least one
-     * @param height height in pixels that they are resized to
-     * @param width width in pixels likewise
      * @return (B, 3, H, W), where H and W are the height and width, rounded up to what the model takes multiples of; the
      *     last row and column are repeated there
      */
@@ -66,10 +65,8 @@ public final class ImageTensor {
                 for (int x = 0; x < width; x++) {
                     values[to++] = table[pixels[row + CHANNELS * x] & 0xff];
                 }
-                float last = values[to - 1];
-                for (int x = width; x < columns; x++) {
-                    values[to++] = last;
-                }
+                Arrays.fill(values, to, to + columns - width, values[to - 1]);
+                to += columns - width;
             }
         }
     }

@@ -2,11 +2,7 @@ package io.flowcut.activities.models.runtime;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * One step's use of a model that steps share. The model stays loaded at least until this is closed.
- *
- * @param <M> the model
- */
+/** One step's use of a model that steps share. The model stays loaded at least until this is closed. */
 public final class Lease<M> implements AutoCloseable {
     private final M model;
     private final Runnable release;

@@ -1,50 +1,24 @@
 package io.flowcut.activities.models.runtime;
 
-import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.function.Function;
 
-/**
- * A model of the cache, in use by one activity, which closes it.
- *
- * @param <N> its network in memory
- */
-public final class Model<N extends AutoCloseable> implements AutoCloseable {
-    private final ModelFolder folder;
-    private final int threads;
-    private final Lease<Network<N>> lease;
-
-    Model(ModelFolder folder, Lease<Network<N>> lease, int threads) {
-        this.folder = folder;
-        this.threads = threads;
-        this.lease = lease;
-    }
+/** A model of the cache, in use by one activity, which closes it. */
+public record Model<N extends AutoCloseable>(ModelFolder folder, Lease<Network<N>> lease, int threads)
+        implements AutoCloseable {
 
     public ModelCard card() {
         return folder.card();
     }
 
-    public ModelFolder folder() {
-        return folder;
-    }
-
-    /**
-     * Tells apart whatever gives other results: the digest of the weights, what the network gets, precision and engine. CPU
-     * and GPU give the same within the precision, and share results.
-     */
     public String identity() {
-        String detects = card().detector().map(DetectorCard::identity).orElse("");
-        String input = new Sha256().text(card().input() + detects).hex().substring(0, 12);
-        return folder.digest() + "-" + input + "-" + card().precision().word() + "-"
-                + folder.engine().djlName();
+        return folder.identity();
     }
 
-    /** What a result that it is used for must say of it. */
     public ModelUse use() {
-        return card().use(folder.digest(), folder.engine());
+        return folder.use();
     }
 
     /**

@@ -15,11 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A network of a {@link ModelRuntime}, which is loaded when it is first run. Thread-safe.
- *
- * @param <N> the network in memory
- */
+/** A network of a {@link ModelRuntime}, which is loaded when it is first run. Thread-safe. */
 public final class Network<N extends AutoCloseable> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Network.class);
 

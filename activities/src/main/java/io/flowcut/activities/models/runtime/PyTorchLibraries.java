@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.runtime;
 
 import ai.djl.engine.Engine;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class PyTorchLibraries {
     private static URL[] jars() throws IOException {
         Path folder = folder();
         if (!Files.isDirectory(folder)) {
-            fetch(Engines.PYTORCH, folder);
+            fetch(folder);
         }
         List<URL> jars = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {
@@ -88,13 +89,13 @@ final class PyTorchLibraries {
     }
 
     /** Fetches into a folder of its own first, so that a killed or a second process leaves nothing half there. */
-    private static void fetch(String name, Path folder) throws IOException {
+    private static void fetch(Path folder) throws IOException {
         Path home = program().resolve("../..").normalize();
         Path maven = home.resolve("mvnw");
         if (!Files.isExecutable(maven)) {
-            throw new FlowCutException(ErrorType.NATIVE_LIBRARY, name + " is missing: there is no folder " + folder);
+            throw new FlowCutException(ErrorType.NATIVE_LIBRARY, "PyTorch is missing: there is no folder " + folder);
         }
-        LOG.warn("fetching {}, once", name);
+        LOG.warn("fetching PyTorch, once");
         Files.createDirectories(folder.getParent());
         Path fetched = Files.createTempDirectory(folder.getParent(), "fetching");
         Process process = new ProcessBuilder(
@@ -112,24 +113,16 @@ final class PyTorchLibraries {
         if (process.onExit().join().exitValue() != 0) {
             throw new FlowCutException(
                     ErrorType.NATIVE_LIBRARY,
-                    "Maven cannot fetch " + name + ": "
-                            + said.lines().findFirst().orElse("no message"));
+                    "Maven cannot fetch PyTorch: " + said.lines().findFirst().orElse("no message"));
         }
-        Path jars = fetched.resolve(folder.getFileName());
         try {
-            Files.move(jars, folder);
+            Files.move(fetched.resolve(folder.getFileName()), folder);
         } catch (IOException e) {
             if (!Files.isDirectory(folder)) {
                 throw e;
             }
-            LOG.debug("another process has fetched {}", name, e);
-            try (Stream<Path> files = Files.list(jars)) {
-                for (Path jar : files.toList()) {
-                    Files.delete(jar);
-                }
-            }
-            Files.delete(jars);
+            LOG.debug("another process has fetched PyTorch", e);
         }
-        Files.delete(fetched);
+        WorkFolder.remove(fetched);
     }
 }

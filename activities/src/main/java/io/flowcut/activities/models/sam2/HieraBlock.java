@@ -28,8 +28,6 @@ final class HieraBlock extends Layer {
     private final Dense narrowing;
 
     /**
-     * What sets blocks apart.
-     *
      * @param in channels that come in
      * @param out channels that go out
      * @param window height and width of a window; 0 for the whole image

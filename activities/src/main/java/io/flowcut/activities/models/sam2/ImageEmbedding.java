@@ -6,10 +6,7 @@ import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
 
 /** An image as the network sees it. */
-public final class ImageEmbedding {
-    private final Tensor coarse;
-    private final Tensor middle;
-    private final Tensor fine;
+public record ImageEmbedding(Tensor coarse, Tensor middle, Tensor fine) {
 
     /**
      * The same in the engine's memory. Pixels are in the order of {@link Quarters}.
@@ -27,12 +24,11 @@ public final class ImageEmbedding {
         Features withCoarse(NDArray other) {
             return new Features(other, middle, fine);
         }
-    }
 
-    ImageEmbedding(Features features) {
-        coarse = EngineArrays.tensor(features.coarse());
-        middle = EngineArrays.tensor(features.middle());
-        fine = EngineArrays.tensor(features.fine());
+        ImageEmbedding copy() {
+            return new ImageEmbedding(
+                    EngineArrays.tensor(coarse), EngineArrays.tensor(middle), EngineArrays.tensor(fine));
+        }
     }
 
     Features in(Pass pass) {

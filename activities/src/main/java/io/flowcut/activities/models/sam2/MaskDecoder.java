@@ -40,8 +40,6 @@ final class MaskDecoder extends Layer {
     private final Perceptron objectScore;
 
     /**
-     * What it draws.
-     *
      * @param masks (N, masks, pixels) in the order of {@link Quarters}
      * @param scores (N, masks)
      * @param objectScores (N, 1)

@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.sam2;
 
 import io.flowcut.workflows.video.Box;
+import org.apache.commons.lang3.ArrayUtils;
 
 /**
  * Says which object is meant.
@@ -18,6 +19,8 @@ public record Prompt(float[] points, int[] labels) {
     public static final int TOP_LEFT = 2;
     public static final int BOTTOM_RIGHT = 3;
 
+    public static final Prompt NONE = new Prompt(new float[0], new int[0]);
+
     public Prompt {
         if (points.length != 2 * labels.length) {
             throw new IllegalArgumentException(points.length + " coordinates for " + labels.length + " labels");
@@ -31,7 +34,7 @@ public record Prompt(float[] points, int[] labels) {
 
     /** A point on the object. */
     public static Prompt point(float x, float y) {
-        return new Prompt(new float[] {x, y}, new int[] {ON});
+        return NONE.with(x, y, ON);
     }
 
     /** A box of a frame, of which the network sees a view that is stretched to a square of this side. */
@@ -44,6 +47,16 @@ public record Prompt(float[] points, int[] labels) {
 
     /** A box around the object. */
     public static Prompt box(float left, float top, float right, float bottom) {
-        return new Prompt(new float[] {left, top, right, bottom}, new int[] {TOP_LEFT, BOTTOM_RIGHT});
+        return NONE.within(left, top, right, bottom);
+    }
+
+    /** The same with one more point. */
+    public Prompt with(float x, float y, int label) {
+        return new Prompt(ArrayUtils.addAll(points, x, y), ArrayUtils.add(labels, label));
+    }
+
+    /** These points, and a box around the object. */
+    public Prompt within(float left, float top, float right, float bottom) {
+        return with(left, top, TOP_LEFT).with(right, bottom, BOTTOM_RIGHT);
     }
 }

@@ -31,7 +31,6 @@ public final class Sam implements AutoCloseable {
             SamTrial::run,
             2);
 
-    private static final Prompt NO_PROMPT = new Prompt(new float[0], new int[0]);
     /** Channels of the first stage of the sizes tiny and small. */
     private static final int SMALL_WIDTH = 96;
 
@@ -87,7 +86,7 @@ public final class Sam implements AutoCloseable {
         if (length % (2 * SamNetwork.TOKEN) != 0 || !Arrays.equals(image.shape(), new long[] {1, 3, length, length})) {
             throw new IllegalArgumentException("an image of the shape " + image);
         }
-        return compute(pass -> new ImageEmbedding(network.see(pass, pass.constant(image))));
+        return compute(pass -> network.see(pass, pass.constant(image)).copy());
     }
 
     /** What a prompt may mean in an image. */
@@ -137,7 +136,7 @@ public final class Sam implements AutoCloseable {
      */
     public List<Proposal> follow(ImageEmbedding seen, Memory shown, List<Memory> recent) {
         return compute(pass ->
-                network.draw(pass, network.knowing(pass, seen.in(pass), shown, recent), List.of(NO_PROMPT), false));
+                network.draw(pass, network.knowing(pass, seen.in(pass), shown, recent), List.of(Prompt.NONE), false));
     }
 
     private <T> T compute(Function<Pass, T> work) {

@@ -36,8 +36,6 @@ public final class Siglip implements AutoCloseable {
     private final JsonNode text;
 
     /**
-     * A batch of images.
-     *
      * @param pixels (B, 3, side, side), normalised
      * @param patchWeights above 0, image by image and row by row: how much each patch counts when they are pooled. Equal weights give the
      *     authors' embedding

@@ -12,24 +12,14 @@ import java.util.stream.Stream;
 /**
  * The models of a machine: one folder each, named as the model, below one root. Models come here by {@code flowcut
  * models add}, whole and with their digest checked, or not at all. Thread-safe.
+ *
+ * @param root need not exist yet
+ * @param earlier another root, whose models are found as well; nothing is written there
  */
-public final class ModelCache {
-    private final Path root;
-    private final Path earlier;
+public record ModelCache(Path root, Path earlier) {
 
-    /** @param root need not exist yet */
     public ModelCache(Path root) {
         this(root, root);
-    }
-
-    /** @param earlier another root, whose models are found as well; nothing is written there */
-    public ModelCache(Path root, Path earlier) {
-        this.root = root;
-        this.earlier = earlier;
-    }
-
-    public Path root() {
-        return root;
     }
 
     /** The folder of the model of this name, which need not exist. */

@@ -197,7 +197,6 @@ public record ModelCard(
             return this == FLOW ? 2 : 1;
         }
 
-        /** The word that stands for it in cards. */
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
@@ -212,7 +211,6 @@ public record ModelCard(
         /** Matrix products of eight-bit integers, quantised as the network runs. */
         INT8;
 
-        /** The word that stands for it in cards. */
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);

@@ -4,6 +4,7 @@ import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.ModelUse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +70,10 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
             throw missingModel(folder, "no such model folder");
         }
         Path cardFile = folder.resolve(CARD);
-        ModelCard card = ModelCard.read(read(cardFile), cardFile.toString());
+        if (!isModelFolder(folder)) {
+            throw missingModel(cardFile, "no such file, so this is no model folder");
+        }
+        ModelCard card = ModelCard.read(read(cardFile, LARGEST_CARD), cardFile.toString());
         Engine engine = Engine.of(card.file())
                 .orElseThrow(() -> missingModel(cardFile, "file: " + card.file() + " is neither a .pt nor an .onnx"));
         ModelFolder model = new ModelFolder(folder, card, engine);
@@ -83,13 +87,24 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
         return path.resolve(card.file());
     }
 
-    /**
-     * The digest that the card gives: 64 hexadecimal digits.
-     *
-     * @throws FlowCutException of type MissingModel when it gives none
-     */
+    /** @throws FlowCutException of type MissingModel when the card gives none */
     public String digest() {
         return card.sha256().orElseThrow(() -> missingModel(path.resolve(CARD), "gives no sha256 of the model file"));
+    }
+
+    /**
+     * Tells apart whatever gives other results: the digest of the weights, what the network gets, precision and engine. CPU
+     * and GPU give the same within the precision, and share results.
+     */
+    public String identity() {
+        String detects = card.detector().map(DetectorCard::identity).orElse("");
+        String input = new Sha256().text(card.input() + detects).hex().substring(0, 12);
+        return digest() + "-" + input + "-" + card.precision().word() + "-" + engine.djlName();
+    }
+
+    /** What a result that it is used for must say of it. */
+    public ModelUse use() {
+        return card.use(digest(), engine);
     }
 
     /**
@@ -132,17 +147,15 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
         return Files.isRegularFile(folder.resolve(CARD));
     }
 
-    private static byte[] read(Path card) {
+    /** A file of a model folder that may have so many bytes. */
+    static byte[] read(Path file, long most) {
         try {
-            if (!Files.isRegularFile(card)) {
-                throw missingModel(card, "no such file, so this is no model folder");
+            if (Files.size(file) > most) {
+                throw missingModel(file, "longer than " + most + " bytes");
             }
-            if (Files.size(card) > LARGEST_CARD) {
-                throw missingModel(card, "longer than " + LARGEST_CARD + " bytes");
-            }
-            return Files.readAllBytes(card);
+            return Files.readAllBytes(file);
         } catch (IOException e) {
-            throw missingModel(card, "cannot be read: " + e.getMessage());
+            throw missingModel(file, "cannot be read: " + e.getMessage());
         }
     }
 }

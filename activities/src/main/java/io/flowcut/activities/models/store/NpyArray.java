@@ -4,11 +4,9 @@ import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Matcher;
@@ -26,15 +24,7 @@ public final class NpyArray {
 
     /** @throws FlowCutException of type MissingModel when the file is missing, damaged or holds other numbers */
     public static Tensor read(Path file) {
-        byte[] bytes;
-        try {
-            if (Files.size(file) > LARGEST_FILE) {
-                throw missingModel(file, "longer than " + LARGEST_FILE + " bytes");
-            }
-            bytes = Files.readAllBytes(file);
-        } catch (IOException e) {
-            throw missingModel(file, "cannot be read: " + e.getMessage());
-        }
+        byte[] bytes = ModelFolder.read(file, LARGEST_FILE);
         if (bytes.length < 12 || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw missingModel(file, "not an .npy file");
         }

@@ -16,44 +16,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Masks of each frame at its own size, refined from its token masks. Frames without masks are not even decoded. */
-public final class CrfStep implements FrameStep<CrfStep.Input> {
+/**
+ * Masks of each frame at its own size, refined from its token masks. Frames without masks are not even decoded.
+ *
+ * @param source closed with this
+ * @param tokenMasks token masks of the chunk; closed with this
+ * @param refiner is called by several threads
+ */
+public record CrfStep(
+        VideoInfo video,
+        CrfConfig config,
+        FrameSource source,
+        Records tokenMasks,
+        BiFunction<RgbImage, List<FrameObject>, List<FrameObject>> refiner)
+        implements FrameStep<CrfStep.Input> {
     /** To be raised whenever the same token masks and frames give other masks. */
     private static final int VERSION = 9;
 
-    private final VideoInfo video;
-    private final FrameSource source;
-    private final Records tokenMasks;
-    private final BiFunction<RgbImage, List<FrameObject>, List<FrameObject>> refiner;
-    private final long bytes;
-    private final FrameObjectsCodec codec = new FrameObjectsCodec();
+    private static final FrameObjectsCodec CODEC = new FrameObjectsCodec();
 
     public record Input(int frame, List<FrameObject> masks, Optional<RgbImage> image) {}
 
-    /**
-     * @param source closed with this
-     * @param tokenMasks token masks of the chunk; closed with this
-     * @param refiner is called by several threads
-     */
-    public CrfStep(
-            VideoInfo video,
-            CrfConfig config,
-            FrameSource source,
-            Records tokenMasks,
-            BiFunction<RgbImage, List<FrameObject>, List<FrameObject>> refiner) {
-        this.video = video;
-        this.source = source;
-        this.tokenMasks = tokenMasks;
-        this.refiner = refiner;
-        VideoInfo worked = WorkingFrames.of(video);
-        bytes = MaskRefiner.bytes(config, worked.width(), worked.height());
-    }
-
-    /**
-     * The key of the masks of a chunk.
-     *
-     * @param tokenMasks key of its token masks
-     */
+    /** The key of the masks of a chunk whose token masks have this key. */
     public static StepKey key(StepKey tokenMasks, CrfConfig config) {
         return StepKey.of("crf", VERSION).input(tokenMasks.hex()).config(config);
     }
@@ -66,7 +50,7 @@ public final class CrfStep implements FrameStep<CrfStep.Input> {
 
     @Override
     public List<byte[]> compute(List<Input> inputs) {
-        return inputs.stream().map(this::refine).map(codec::encode).toList();
+        return inputs.stream().map(this::refine).map(CODEC::encode).toList();
     }
 
     private FrameObjects refine(Input input) {
@@ -79,7 +63,8 @@ public final class CrfStep implements FrameStep<CrfStep.Input> {
 
     @Override
     public long bytes() {
-        return bytes;
+        VideoInfo worked = WorkingFrames.of(video);
+        return MaskRefiner.bytes(config, worked.width(), worked.height());
     }
 
     @Override

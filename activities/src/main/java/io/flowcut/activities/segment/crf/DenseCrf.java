@@ -71,7 +71,6 @@ public final class DenseCrf {
     /**
      * A mask after refinement.
      *
-     * @param labels the refined mask
      * @param probability probability of each pixel to be inside, row-major (H, W), in [0, 1]
      * @param agreement IoU of the mask before and after refinement, without what other masks had, in [0, 1]; 1 when both are
      *     empty
@@ -198,28 +197,22 @@ public final class DenseCrf {
         int channels = masks.size();
         readEnergies(masks);
         LatticeKernel channelKernel = LatticeKernel.of(channels);
-        for (LatticeFilter kernel : kernels) {
-            kernel.use(channelKernel);
-        }
+        kernels.forEach(kernel -> kernel.use(channelKernel));
         float[] block = new float[BLOCK * channels];
         byte[] labels = new byte[points * channels];
         int last = config.iterations();
         for (int iteration = 0; iteration <= last; iteration++) {
             int changed = 0;
-            for (LatticeFilter kernel : kernels) {
-                if (iteration > 0) {
-                    kernel.blur();
-                }
-                kernel.clear();
-            }
+            // The first iteration has only the energies: nothing is splatted yet.
+            List<LatticeFilter> filled = iteration > 0 ? kernels : List.of();
+            filled.forEach(LatticeFilter::blur);
+            kernels.forEach(LatticeFilter::clear);
             for (int from = 0; from < points; from += BLOCK) {
                 int to = Math.min(from + BLOCK, points);
                 int length = (to - from) * channels;
                 System.arraycopy(energies, from * channels, block, 0, length);
-                for (LatticeFilter kernel : kernels) {
-                    if (iteration > 0) {
-                        kernel.slice(from, to, block);
-                    }
+                for (LatticeFilter kernel : filled) {
+                    kernel.slice(from, to, block);
                 }
                 halfTanh(block, length);
                 changed += label(block, length, labels, from * channels);

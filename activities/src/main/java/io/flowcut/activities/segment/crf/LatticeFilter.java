@@ -22,11 +22,7 @@ final class LatticeFilter {
         lattice = new PermutohedralLattice(upper, deviations);
     }
 
-    /**
-     * Builds the kernel for new points.
-     *
-     * @param weight w
-     */
+    /** Builds the kernel of weight w for new points. */
     void build(PermutohedralLattice.Features features, int points, double weight) {
         lattice.build(features, points);
         use(LatticeKernel.of(1));

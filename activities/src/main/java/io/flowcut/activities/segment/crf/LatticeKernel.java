@@ -48,29 +48,21 @@ interface LatticeKernel {
         @Override
         public void slice(
                 int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points) {
-            int i = start;
-            for (int p = 0; p < count; p++) {
-                int a = slots[i];
-                int b = slots[i + 1];
-                int c = slots[i + 2];
-                float wa = weights[i];
-                float wb = weights[i + 1];
-                float wc = weights[i + 2];
-                points[p] += wa * values[a] + wb * values[b] + wc * values[c];
-                i += step;
+            for (int p = 0, i = start; p < count; p++, i += step) {
+                points[p] += weights[i] * values[slots[i]]
+                        + weights[i + 1] * values[slots[i + 1]]
+                        + weights[i + 2] * values[slots[i + 2]];
             }
         }
 
         @Override
         public void splat(
                 int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values) {
-            int i = start;
-            for (int p = 0; p < count; p++) {
+            for (int p = 0, i = start; p < count; p++, i += step) {
                 float v0 = points[p];
                 values[slots[i]] += weights[i] * v0;
                 values[slots[i + 1]] += weights[i + 1] * v0;
                 values[slots[i + 2]] += weights[i + 2] * v0;
-                i += step;
             }
         }
 
@@ -82,8 +74,7 @@ interface LatticeKernel {
             for (int i = 1; i <= end; i++) {
                 int next = chains[i];
                 float after0 = values[next];
-                int to = Math.max(at, 1);
-                values[to] = here0 + 0.5f * (before0 + after0);
+                values[Math.max(at, 1)] = here0 + 0.5f * (before0 + after0);
                 before0 = here0;
                 here0 = after0;
                 at = next;
@@ -100,8 +91,7 @@ interface LatticeKernel {
         @Override
         public void slice(
                 int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points) {
-            int i = start;
-            for (int p = 0; p < count * 2; p += 2) {
+            for (int p = 0, i = start; p < count * 2; p += 2, i += step) {
                 int a = slots[i] * 2;
                 int b = slots[i + 1] * 2;
                 int c = slots[i + 2] * 2;
@@ -110,21 +100,18 @@ interface LatticeKernel {
                 float wc = weights[i + 2];
                 points[p] += wa * values[a] + wb * values[b] + wc * values[c];
                 points[p + 1] += wa * values[a + 1] + wb * values[b + 1] + wc * values[c + 1];
-                i += step;
             }
         }
 
         @Override
         public void splat(
                 int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values) {
-            int i = start;
-            for (int p = 0; p < count * 2; p += 2) {
+            for (int p = 0, i = start; p < count * 2; p += 2, i += step) {
                 float v0 = points[p];
                 float v1 = points[p + 1];
                 add(values, slots[i] * 2, weights[i], v0, v1);
                 add(values, slots[i + 1] * 2, weights[i + 1], v0, v1);
                 add(values, slots[i + 2] * 2, weights[i + 2], v0, v1);
-                i += step;
             }
         }
 

@@ -62,7 +62,7 @@ public final class MaskRefiner {
      * @return the masks that are left, disjoint, in the order of {@code proposals}
      */
     public List<FrameObject> process(RgbImage frame, List<FrameObject> proposals) {
-        FrameSize size = workingSize(frame);
+        FrameSize size = config.enabled() ? frame.size().within(config.maxSide()) : frame.size();
         List<Candidate> candidates = new ArrayList<>();
         List<BinaryMask> likely = new ArrayList<>();
         for (FrameObject proposal : proposals) {
@@ -79,14 +79,6 @@ public final class MaskRefiner {
             candidates = refine(frame.resized(size.width(), size.height()), candidates, likely);
         }
         return assign(frame, size, candidates);
-    }
-
-    /** The frame's own size, or one that is reduced until the longer side is {@code crf.maxSide}. */
-    private FrameSize workingSize(RgbImage frame) {
-        int longest = Math.max(frame.width(), frame.height());
-        double scale = config.enabled() ? Math.min(1, (double) config.maxSide() / longest) : 1;
-        return new FrameSize((int) Math.max(1, Math.round(frame.width() * scale)), (int)
-                Math.max(1, Math.round(frame.height() * scale)));
     }
 
     private List<Candidate> refine(RgbImage image, List<Candidate> candidates, List<BinaryMask> likely) {
@@ -114,7 +106,7 @@ public final class MaskRefiner {
         List<Box> boxes = new ArrayList<>();
         for (Candidate candidate : candidates) {
             float[] probability = candidate.probability();
-            if (size.width() != width || size.height() != height) {
+            if (!size.equals(frame.size())) {
                 probability = PlaneFilter.resize(probability, size.width(), size.height(), 1, width, height);
             }
             BinaryMask mask = BinaryMask.likely(probability, width, height);

@@ -1,6 +1,7 @@
 package io.flowcut.activities.segment.crf;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * A permutohedral lattice over a set of points: the Gaussian filter in d dimensions of Adams, Baek and Davis, "Fast
@@ -47,12 +48,9 @@ final class PermutohedralLattice {
         axes = upper.length + 1;
         places = (axes + GROUP - 1) / GROUP * GROUP;
         locator = new SimplexLocator(upper, deviations);
-        stepFromZero = new long[axes];
-        stepFromOther = new long[axes];
-        for (int axis = 0; axis < axes; axis++) {
-            stepFromZero[axis] = locator.stepFromZero(axis);
-            stepFromOther[axis] = locator.stepFromOther(axis);
-        }
+        stepFromZero = IntStream.range(0, axes).mapToLong(locator::stepFromZero).toArray();
+        stepFromOther =
+                IntStream.range(0, axes).mapToLong(locator::stepFromOther).toArray();
         chains = new int[axes][0];
         chainsEnd = new int[axes];
     }
@@ -77,10 +75,7 @@ final class PermutohedralLattice {
         return weights;
     }
 
-    /**
-     * @param features of the points, each between 0 and its upper limit
-     * @param points number of points
-     */
+    /** @param features of the points, each between 0 and its upper limit */
     void build(Features features, int points) {
         if (slots.length < places * points) {
             slots = new int[places * points];

@@ -60,9 +60,6 @@ final class SimplexLocator {
     SimplexLocator(int[] upper, double[] deviations) {
         dimension = upper.length;
         int d = dimension;
-        if (d < 1 || d > TAG_MASK || deviations.length != d) {
-            throw new IllegalArgumentException(d + " features with " + deviations.length + " deviations");
-        }
         double[] scale = new double[d];
         double furthest = 1;
         double reach = 0;
@@ -130,11 +127,8 @@ final class SimplexLocator {
 
     /** What a step along {@code axis} (0 to d) adds to the key of a vertex of remainder 0. */
     long stepFromZero(int axis) {
-        long all = 0;
-        for (long each : stride) {
-            all += each;
-        }
-        return dimension + (dimension + 1) * (stride[axis] - all);
+        return dimension
+                + (dimension + 1) * (stride[axis] - Arrays.stream(stride).sum());
     }
 
     /** What a step along {@code axis} (0 to d) adds to the key of a vertex of another remainder. */
@@ -146,7 +140,6 @@ final class SimplexLocator {
      * Locates points, at most {@value #BLOCK} of them.
      *
      * @param features d rows of features, each between 0 and its upper limit
-     * @param length number of points
      * @param keys receives the keys of the d + 1 vertices of each point by remainder, d + 1 a point
      * @param weights receives their weights, which sum to 1 for each point
      * @param at where the first point's weights go

@@ -45,9 +45,8 @@ final class VertexTable {
 
     /** Number of the vertex, or {@link #MISSING}; the key is not negative. */
     int find(long key) {
-        long[] table = pairs;
         int at = place(key);
-        return table[at] == key ? (int) table[at + 1] : MISSING;
+        return pairs[at] == key ? (int) pairs[at + 1] : MISSING;
     }
 
     /** Number of the vertex, the next one when it was not there; the key is not negative. */

@@ -3,9 +3,7 @@ package io.flowcut.activities.segment.sam;
 import com.google.common.base.Suppliers;
 import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.BatchSize;
-import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.sam2.ImageEmbedding;
@@ -32,17 +30,11 @@ public final class BoxSegmenter implements AutoCloseable {
 
     private final Model<Sam> model;
     private final Supplier<BatchSize> batch;
-    private final ImageTensor tensors;
 
     /** @param name of the model in the cache, or its folder */
     public BoxSegmenter(ModelRuntime runtime, String name) {
         model = SamSegmenter.open(runtime, name);
         batch = Suppliers.memoize(() -> model.network().gpuBatch("boxes", BYTES_PER_BOX, LARGEST_BATCH))::get;
-        tensors = new ImageTensor(model.card().input());
-    }
-
-    public Model<?> model() {
-        return model;
     }
 
     /** @param reach the pixels that its mask may have */
@@ -92,8 +84,7 @@ public final class BoxSegmenter implements AutoCloseable {
                 .boxed()
                 .collect(Collectors.groupingBy(i -> views.apply(boxes.get(i).box())))
                 .forEach((view, members) -> {
-                    Tensor stretched = tensors.of(List.of(image.cut(view)), side, side);
-                    ImageEmbedding seen = model.run("an image", sam -> sam.see(stretched));
+                    ImageEmbedding seen = SamSegmenter.see(model, image.cut(view), side);
                     BatchSize size = batch.get();
                     List<Logits> found = model.run(
                             "an image",

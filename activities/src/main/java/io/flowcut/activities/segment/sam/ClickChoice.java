@@ -6,7 +6,6 @@ import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Suppression;
 import io.flowcut.workflows.video.Box;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -237,22 +236,16 @@ final class ClickChoice {
     }
 
     private static Prompt prompt(List<Point> clicks, List<Point> corners) {
-        List<Point> points = new ArrayList<>(clicks);
-        if (!corners.isEmpty()) {
-            Point one = corners.get(0);
-            Point other = corners.get(1);
-            points.add(new Point(Math.min(one.x(), other.x()), Math.min(one.y(), other.y()), /* on= */ true));
-            points.add(new Point(Math.max(one.x(), other.x()), Math.max(one.y(), other.y()), /* on= */ true));
+        Prompt prompt = Prompt.NONE;
+        for (Point click : clicks) {
+            prompt = prompt.with(click.x(), click.y(), click.on() ? Prompt.ON : Prompt.OFF);
         }
-        float[] places = new float[2 * points.size()];
-        int[] labels = new int[points.size()];
-        for (int i = 0; i < labels.length; i++) {
-            places[2 * i] = points.get(i).x();
-            places[2 * i + 1] = points.get(i).y();
-            int ofClick = points.get(i).on() ? Prompt.ON : Prompt.OFF;
-            labels[i] = i < clicks.size() ? ofClick : i == clicks.size() ? Prompt.TOP_LEFT : Prompt.BOTTOM_RIGHT;
+        if (corners.isEmpty()) {
+            return prompt;
         }
-        return new Prompt(places, labels);
+        Point a = corners.get(0);
+        Point b = corners.get(1);
+        return prompt.within(Math.min(a.x, b.x), Math.min(a.y, b.y), Math.max(a.x, b.x), Math.max(a.y, b.y));
     }
 
     /** The row or column of the logits that has a place. */

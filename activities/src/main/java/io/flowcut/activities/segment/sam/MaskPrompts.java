@@ -1,13 +1,12 @@
 package io.flowcut.activities.segment.sam;
 
-import com.google.common.primitives.Floats;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,13 +44,11 @@ final class MaskPrompts {
     }
 
     private static Prompt in(Box box, List<float[]> points) {
-        List<float[]> places = new ArrayList<>(points);
-        places.add(new float[] {4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom()});
-        int[] labels = new int[points.size() + 2];
-        Arrays.fill(labels, Prompt.ON);
-        labels[labels.length - 2] = Prompt.TOP_LEFT;
-        labels[labels.length - 1] = Prompt.BOTTOM_RIGHT;
-        return new Prompt(Floats.concat(places.toArray(float[][]::new)), labels);
+        Prompt prompt = Prompt.NONE;
+        for (float[] point : points) {
+            prompt = prompt.with(point[0], point[1], Prompt.ON);
+        }
+        return prompt.within(4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom());
     }
 
     /** The deepest point first. Each one clears about its share of the mask, so that they cover it evenly. */
@@ -61,10 +58,7 @@ final class MaskPrompts {
         double reach = Math.max(3, 0.9 * Math.sqrt(mask.area() / (double) POINTS));
         List<float[]> points = new ArrayList<>();
         while (points.size() < POINTS) {
-            int deepest = 0;
-            for (int i = 0; i < depth.length; i++) {
-                deepest = depth[i] > depth[deepest] ? i : deepest;
-            }
+            int deepest = Tensor.argmax(depth, 0, depth.length);
             if (depth[deepest] <= 0) {
                 break;
             }

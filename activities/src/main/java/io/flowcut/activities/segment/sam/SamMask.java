@@ -16,10 +16,7 @@ final class SamMask {
     private final Rle mask;
     private final int side;
 
-    /**
-     * @param proposal covers the crop
-     * @param width of the frame
-     */
+    /** The proposal covers the crop; width and height are those of the frame. */
     SamMask(Crop crop, Proposal proposal, int width, int height) {
         this.crop = crop;
         this.proposal = proposal;

@@ -34,7 +34,6 @@ final class SamSegmenter implements Segmenter {
     private final Model<Sam> model;
     private final IntFunction<RgbImage> frames;
     private final Runnable alive;
-    private final ImageTensor tensors;
     private final int side;
     private final Cache<Crop, ImageEmbedding> seen;
     private final Cache<SamMask, Memory> memories;
@@ -54,7 +53,6 @@ final class SamSegmenter implements Segmenter {
         this.model = model;
         this.frames = frames;
         this.alive = alive;
-        tensors = new ImageTensor(model.card().input());
         side = model.run("loading", input);
         seen = Caffeine.newBuilder()
                 .maximumSize(keptBytes / (BYTES_PER_PIXEL * side * side))
@@ -104,10 +102,12 @@ final class SamSegmenter implements Segmenter {
     }
 
     private ImageEmbedding see(Crop crop) {
-        return seen.get(crop, key -> {
-            RgbImage part = frames.apply(crop.frame()).cut(crop.box());
-            Tensor stretched = tensors.of(List.of(part), side, side);
-            return model.run("an image", sam -> sam.see(stretched));
-        });
+        return seen.get(crop, key -> see(model, frames.apply(crop.frame()).cut(crop.box()), side));
+    }
+
+    /** Encodes an image that is stretched to a square. */
+    static ImageEmbedding see(Model<Sam> model, RgbImage image, int side) {
+        Tensor stretched = new ImageTensor(model.card().input()).of(List.of(image), side, side);
+        return model.run("an image", sam -> sam.see(stretched));
     }
 }

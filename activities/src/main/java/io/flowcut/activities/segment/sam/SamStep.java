@@ -2,8 +2,14 @@ package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.flow.DisFlow;
+import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.FrameObjectsCodec;
@@ -14,6 +20,7 @@ import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.track.VideoMotion;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
@@ -23,8 +30,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
 
-/** The masks of a window of a video by SAM, prompted with those of the conditional random field. Not thread-safe. */
-public final class SamStep {
+/**
+ * The masks of a window of a video: SAM 2.1 proposes and tracks the objects in those of the conditional random field, shot by shot.
+ *
+ * @param refined masks from the first frame of the window on, as are the tokens and the motion; all stay open
+ */
+public record SamStep(
+        VideoInfo video,
+        FrameSource source,
+        ChunkedRecords refined,
+        ChunkedRecords tokens,
+        VideoMotion motion,
+        TrackingRules rules) {
     /** To be raised whenever the same masks and frames give another result. */
     private static final int VERSION = 7;
 
@@ -37,44 +54,14 @@ public final class SamStep {
     /** Not the user's: other settings of the matching are not to ask SAM again. */
     private static final MatchingConfig MATCHING = MatchingConfig.DEFAULT;
 
-    private final VideoInfo video;
-    private final FrameSource source;
-    private final ChunkedRecords refined;
-    private final ChunkedRecords tokens;
-    private final VideoMotion motion;
-    private final TrackingRules rules;
-    private final int width;
-    private final int height;
-    private final FrameObjectsCodec codec = new FrameObjectsCodec();
+    private static final FrameObjectsCodec CODEC = new FrameObjectsCodec();
 
-    /** @param refined masks from the first frame of the window on, as are the tokens and the motion; all stay open */
-    public SamStep(
-            VideoInfo video,
-            FrameSource source,
-            ChunkedRecords refined,
-            ChunkedRecords tokens,
-            VideoMotion motion,
-            TrackingRules rules) {
-        this.tokens = tokens;
-        this.rules = rules;
-        this.video = video;
-        this.source = source;
-        this.refined = refined;
-        this.motion = motion;
-        FrameSize size = new FrameSize(video.width(), video.height()).withinPixels(MOST_PIXELS);
-        width = size.width();
-        height = size.height();
-    }
-
-    /**
-     * The key of the masks of a window.
-     *
-     * @param read keys of the shots of the video, and of the refined masks
-     * @param network identity of the network
-     */
-    public static StepKey key(List<StepKey> read, FrameRange window, String network) {
-        StepKey key =
-                StepKey.of("outline", VERSION).frames(window).input(network).input("tracks " + VideoMatching.VERSION);
+    /** @param read keys of the shots of the video, and of the refined masks */
+    public static StepKey key(List<StepKey> read, FrameRange window, ModelFolder sam) {
+        StepKey key = StepKey.of("outline", VERSION).frames(window);
+        try (FlowEstimator flow = new DisFlow(FlowConfig.DEFAULT)) {
+            key = key.input(sam.identity() + "-" + flow.identity()).input("tracks " + VideoMatching.VERSION);
+        }
         for (StepKey input : read) {
             key = key.input(input.hex());
         }
@@ -92,28 +79,37 @@ public final class SamStep {
      * @param shots the first frame of each shot of the video
      * @param progress told the finished frames, also while their number stays
      */
-    public List<byte[]> process(FrameRange window, List<Integer> shots, SamRefiner refiner, IntConsumer progress) {
+    public List<byte[]> process(
+            FrameRange window, List<Integer> shots, ModelRuntime runtime, String sam, IntConsumer progress) {
         List<byte[]> records = new ArrayList<>();
-        while (records.size() < window.size()) {
-            int first = window.first() + records.size();
-            int end = shots.stream().filter(cut -> cut > first).reduce(window.end(), Math::min);
-            for (List<FrameObject> masks : refiner.process(read(first, end), () -> progress.accept(records.size()))) {
-                records.add(
-                        codec.encode(resized(window.first() + records.size(), masks, video.width(), video.height())));
+        Runnable alive = () -> progress.accept(records.size());
+        try (Model<Sam> model = SamSegmenter.open(runtime, sam);
+                FlowEstimator flow = new DisFlow(FlowConfig.DEFAULT)) {
+            while (records.size() < window.size()) {
+                int first = window.first() + records.size();
+                Shot shot =
+                        read(first, shots.stream().filter(cut -> cut > first).reduce(window.end(), Math::min));
+                Segmenter segmenter =
+                        new SamSegmenter(model, Sam::fastSide, shot.images()::get, SamSegmenter.KEPT_BYTES, alive);
+                for (List<FrameObject> masks : new ShotMasks(shot, segmenter, flow).process()) {
+                    int frame = window.first() + records.size();
+                    records.add(CODEC.encode(resized(frame, masks, video.width(), video.height())));
+                }
             }
         }
         return records;
     }
 
     private Shot read(int first, int end) {
+        FrameSize size = new FrameSize(video.width(), video.height()).withinPixels(MOST_PIXELS);
         List<RgbImage> images = new ArrayList<>();
         List<List<FrameObject>> masks = new ArrayList<>();
         TrackBuilder tracks = new TrackBuilder(MATCHING, rules, MaskSpill.temporary());
         Map<Integer, FrameTokens> withObjectness = new TreeMap<>();
         for (int frame = first; frame < end; frame++) {
-            images.add(source.read(frame).resized(width, height));
+            images.add(source.read(frame).resized(size.width(), size.height()));
             FrameObjects found =
-                    resized(frame - first, codec.decode(refined.next()).objects(), width, height);
+                    resized(frame - first, CODEC.decode(refined.next()).objects(), size.width(), size.height());
             masks.add(found.objects());
             tracks.add(found.from(MATCHING.minMaskScore()), motion.next());
             FrameTokens seen = FrameTokens.decode(tokens.next());

@@ -97,7 +97,7 @@ final class Span {
 
     /** The evidence of an object in a frame: its mask there, or else the next one at each side, and its track. */
     MaskVote.Claim claim(TrackedObject object, int frame) {
-        NavigableMap<Integer, SamMask> masks = object.between(first, last);
+        NavigableMap<Integer, SamMask> masks = object.masks().subMap(first, true, last, true);
         List<SamMask> nearest = Stream.of(masks.floorEntry(frame), masks.ceilingEntry(frame))
                 .filter(Objects::nonNull)
                 .map(Map.Entry::getValue)

@@ -2,29 +2,19 @@ package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.objects.Rle;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** An object that SAM follows through a shot. Thread-safe. */
-final class TrackedObject {
-    private final PromptTrack prompt;
-    private final SamMask seed;
-    private final NavigableMap<Integer, SamMask> masks = new ConcurrentSkipListMap<>();
-
-    /** @param seed the mask that says which object it is */
+/**
+ * An object that SAM follows through a shot. Thread-safe.
+ *
+ * @param seed the mask that says which object it is
+ */
+record TrackedObject(PromptTrack prompt, SamMask seed, NavigableMap<Integer, SamMask> masks) {
     TrackedObject(PromptTrack prompt, SamMask seed) {
-        this.prompt = prompt;
-        this.seed = seed;
-        add(seed);
-    }
-
-    PromptTrack prompt() {
-        return prompt;
-    }
-
-    SamMask seed() {
-        return seed;
+        this(prompt, seed, new ConcurrentSkipListMap<>(Map.of(seed.frame(), seed)));
     }
 
     /** Takes an answer, also one that does not see the object. */
@@ -35,11 +25,6 @@ final class TrackedObject {
     /** Its mask in a frame where SAM saw it. */
     Optional<SamMask> at(int frame) {
         return Optional.ofNullable(masks.get(frame)).filter(SamMask::isSeen);
-    }
-
-    /** The answers from one frame to another, both included. */
-    NavigableMap<Integer, SamMask> between(int first, int last) {
-        return masks.subMap(first, true, last, true);
     }
 
     /** All masks that show it. */

@@ -10,16 +10,15 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** Puts finished model folders into the cache by renaming, so that a model is there whole, as before, or not at all. */
 record CacheFolders(ModelCache cache) {
@@ -44,22 +43,15 @@ record CacheFolders(ModelCache cache) {
 
     private void removeStale() throws IOException {
         Instant oldest = Instant.now().minus(STALE);
-        List<Path> left;
-        try (Stream<Path> folders = Files.list(cache.root())) {
-            left = folders.filter(folder -> isWork(folder.getFileName().toString()))
-                    .toList();
-        }
-        for (Path folder : left) {
-            // Another process may have just finished and removed its own.
-            if (Files.exists(folder)
-                    && Files.getLastModifiedTime(folder).toInstant().isBefore(oldest)) {
-                WorkFolder.remove(folder);
+        try (DirectoryStream<Path> left = Files.newDirectoryStream(cache.root(), ".*" + WORK_SUFFIX)) {
+            for (Path folder : left) {
+                // Another process may have just finished and removed its own.
+                if (Files.exists(folder)
+                        && Files.getLastModifiedTime(folder).toInstant().isBefore(oldest)) {
+                    WorkFolder.remove(folder);
+                }
             }
         }
-    }
-
-    private static boolean isWork(String name) {
-        return name.startsWith(".") && name.endsWith(WORK_SUFFIX);
     }
 
     /**
@@ -74,9 +66,6 @@ record CacheFolders(ModelCache cache) {
         try (FileChannel channel = FileChannel.open(
                         cache.root().resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock lock = channel.lock()) {
-            if (!lock.isValid()) {
-                throw new IOException("no lock");
-            }
             if (Files.notExists(target)) {
                 Files.move(finished, target, StandardCopyOption.ATOMIC_MOVE);
                 return false;

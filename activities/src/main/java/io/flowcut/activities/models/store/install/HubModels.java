@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -45,20 +46,18 @@ public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress 
         // Of a network that is none of ours, the weights need not come.
         Snapshot about = source.fetch(
                 model, revision, List.of(TransformersConfig.FILE, TransformersConfig.PREPROCESSOR), progress);
+        Function<List<String>, Snapshot> more = names -> source.fetch(model, about.commit(), names, progress);
         Path config = folder.resolve(TransformersConfig.FILE);
         Files.copy(about.file(TransformersConfig.FILE), config);
         Architecture<?> network = Architectures.of(config);
         JsonNode sizes = TransformersConfig.read(config);
         int patch = sizes.path("patch_size").asInt();
         for (String other : network.hub().files()) {
-            Files.copy(
-                    source.fetch(model, about.commit(), List.of(other), progress)
-                            .file(other),
-                    folder.resolve(other));
+            Files.copy(more.apply(List.of(other)).file(other), folder.resolve(other));
         }
         Path preprocessor = about.files().get(TransformersConfig.PREPROCESSOR);
         Path file = folder.resolve(WEIGHTS);
-        fetchWeights(source, about, file);
+        fetchWeights(more, file);
         String name = model.substring(model.indexOf('/') + 1);
         String digest = Sha256.of(file);
         Optional<Architecture.Conversion> conversion = network.hub().conversion();
@@ -93,13 +92,9 @@ public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress 
     }
 
     /** Shards become one file, since a model's card names one file and its digest. */
-    private void fetchWeights(HuggingFaceHub source, Snapshot about, Path file) throws IOException {
-        Snapshot whole = source.fetch(about.model(), about.commit(), List.of(WEIGHTS), progress);
-        Path index = whole.files().isEmpty()
-                ? source.fetch(about.model(), about.commit(), List.of(INDEX), progress)
-                        .files()
-                        .get(INDEX)
-                : null;
+    private static void fetchWeights(Function<List<String>, Snapshot> hub, Path file) throws IOException {
+        Snapshot whole = hub.apply(List.of(WEIGHTS));
+        Path index = whole.files().isEmpty() ? hub.apply(List.of(INDEX)).files().get(INDEX) : null;
         if (index == null) {
             Files.copy(whole.file(WEIGHTS), file);
             return;
@@ -113,7 +108,7 @@ public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress 
         if (names.isEmpty()) {
             throw FlowCutException.badInput(index.toString(), "its weight_map names no file");
         }
-        Snapshot shards = source.fetch(about.model(), about.commit(), List.copyOf(names), progress);
+        Snapshot shards = hub.apply(List.copyOf(names));
         WeightsFile.join(names.stream().map(shards::file).toList(), file);
     }
 }

@@ -30,33 +30,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.lang3.StringUtils;
 
 /**
  * Brings models into the cache. Everything happens in a folder beside the models; only a model whose digest is right, that
  * loads, and that does what its card and its golden pairs say is moved to its name. The user may force one that does not.
  */
-public final class ModelAdder {
+public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, HubModels hub) {
     private static final Pattern GOLDEN_NAME = Pattern.compile("[A-Za-z0-9._/-]+");
 
     private static final String CLASSES_MISPLACED =
             "--classes names the classes of a detector in an .onnx file without a card";
 
-    private final CacheFolders folders;
-    private final FileSystem files;
-    private final ModelTrial trial;
-    private final HubModels hub;
-
-    /** @param hub models that are named as the Hugging Face hub names them */
-    public ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, HubModels hub) {
-        this.folders = new CacheFolders(cache);
-        this.files = files;
-        this.trial = trial;
-        this.hub = hub;
-    }
-
     /**
-     * What to add.
-     *
      * @param uri a model folder, .pt or .onnx: a path, file: or s3:; or the name of a model of the Hugging Face hub
      * @param sha256 expected digest of the model file
      * @param name in the cache; else the card's or the file's
@@ -74,18 +60,10 @@ public final class ModelAdder {
             boolean force,
             boolean replace) {}
 
-    /**
-     * A model that was added.
-     *
-     * @param replaced whether a model of that name was there
-     */
+    /** @param replaced whether a model of that name was there */
     public record Added(ModelCard card, boolean replaced, List<Comparison> comparisons, Finding finding) {}
 
-    /**
-     * A model folder in the making.
-     *
-     * @param guessed whether the card was made here, from what the file does
-     */
+    /** A model folder in the making, whose card is guessed where it was made here, from what the file does. */
     private record Draft(Path folder, ModelCard card, boolean guessed) {}
 
     /** @throws FlowCutException of type MissingModel with one line when it is refused; the cache is then as before */
@@ -99,7 +77,7 @@ public final class ModelAdder {
         if (!request.classes().isEmpty() && (request.card().isPresent() || !isOnnx(source))) {
             throw missingModel(source, CLASSES_MISPLACED);
         }
-        Path work = folders.work();
+        Path work = new CacheFolders(cache).work();
         try {
             Path folder = Files.createDirectory(work.resolve("model"));
             if (atHub) {
@@ -190,13 +168,9 @@ public final class ModelAdder {
             }
             given = Optional.of(card);
         }
-        boolean right = isExpected(
-                request,
-                source,
-                digest,
-                request.sha256().or(given.isPresent() ? given.get()::sha256 : Optional::empty));
-        String stem = source.name()
-                .substring(0, source.name().length() - engine.suffix().length());
+        Optional<String> published = given.flatMap(ModelCard::sha256);
+        boolean right = isExpected(request, source, digest, request.sha256().or(() -> published));
+        String stem = StringUtils.substringBeforeLast(source.name(), ".");
         String name =
                 checked(request.name().orElse(given.isPresent() ? given.get().name() : stem));
         if (given.isEmpty() && isOnnx(source)) {
@@ -292,8 +266,8 @@ public final class ModelAdder {
             card = card.withAlikeTokens();
             write(draft.folder(), card);
         }
-        boolean replaced =
-                folders.install(draft.folder(), card.name(), card.sha256().orElseThrow(), request.replace());
+        boolean replaced = new CacheFolders(cache)
+                .install(draft.folder(), card.name(), card.sha256().orElseThrow(), request.replace());
         return new Added(card, replaced, comparisons, finding);
     }
 

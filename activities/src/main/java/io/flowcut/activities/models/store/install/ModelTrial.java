@@ -41,11 +41,7 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
 
     private static final int FLOW_MULTIPLE = 8;
 
-    /**
-     * What came of one golden pair.
-     *
-     * @param difference largest difference over the largest magnitude that is expected
-     */
+    /** Of one golden pair: the largest difference over the largest magnitude that is expected. */
     public record Comparison(String output, double difference, double tolerance) {
         public boolean agrees() {
             return difference <= tolerance;
@@ -61,9 +57,10 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
             return model.card().goldens().stream()
                     .map(golden -> {
                         List<Tensor> inputs = golden.inputs().stream()
-                                .map(input -> read(model, input))
+                                .map(input -> NpyArray.read(model.resolve(input)))
                                 .toList();
-                        double difference = difference(model, read(model, golden.output()), run(network, inputs));
+                        Tensor expected = NpyArray.read(model.resolve(golden.output()));
+                        double difference = difference(model, expected, run(network, inputs));
                         return new Comparison(golden.output(), difference, golden.tolerance());
                     })
                     .toList();
@@ -106,7 +103,9 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
                     folder.toString(),
                     engine.djlName(),
                     placement -> Graph.load(folder.resolve("model" + engine.suffix()), placement));
-            tokens = Optional.of(run(network, List.of(emptyImage())));
+            long[] shape = {1, 3, BARE_IMAGE.height(), BARE_IMAGE.width()};
+            Tensor image = new Tensor(shape, new float[3 * BARE_IMAGE.height() * BARE_IMAGE.width()]);
+            tokens = Optional.of(run(network, List.of(image)));
         } catch (FlowCutException refusal) {
             // It wants two images.
             if (refusal.type() != ErrorType.BAD_MODEL) {
@@ -141,11 +140,6 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
                 loaded -> loaded.run(inputs).get(0));
     }
 
-    private static Tensor emptyImage() {
-        long[] shape = {1, 3, BARE_IMAGE.height(), BARE_IMAGE.width()};
-        return new Tensor(shape, new float[3 * BARE_IMAGE.height() * BARE_IMAGE.width()]);
-    }
-
     /** Side of a token in pixels, with which the tokens fill the image. */
     private static int patch(Tensor tokens, int dimension, String source) {
         for (int patch = 1; patch <= BARE_IMAGE.height(); patch++) {
@@ -161,10 +155,6 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
                 Path.of(source),
                 "gives " + tokens + " for an image of " + BARE_IMAGE + ", which is no grid of tokens; a network for"
                         + " features gives (1, tokens, features) or (1, features, rows, columns)");
-    }
-
-    private static Tensor read(ModelFolder model, String file) {
-        return NpyArray.read(model.resolve(file));
     }
 
     private static double difference(ModelFolder model, Tensor expected, Tensor found) {

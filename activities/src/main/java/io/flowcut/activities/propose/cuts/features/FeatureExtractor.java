@@ -6,11 +6,7 @@ import java.util.List;
 /** Makes token features of a frame and of its flow. */
 public interface FeatureExtractor extends FrameMethod {
 
-    /**
-     * Features of several frames of the same size; the flow's are zero where a frame has no flow.
-     *
-     * @return those of each frame, in order
-     */
+    /** The features of each of several frames of the same size; the flow's are zero where a frame has no flow. */
     List<FrameFeatures> extractAll(List<FrameContext> contexts);
 
     /** Whether this wants to know what moves by more than the flow of a frame. */

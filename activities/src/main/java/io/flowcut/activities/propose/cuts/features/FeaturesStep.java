@@ -11,7 +11,6 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +28,6 @@ public final class FeaturesStep implements FrameStep<FeaturesStep.Input> {
     private final Records flow;
     private final Iterator<MovingTokens> moving;
     private final Lending<FeatureExtractor> extractors;
-    private final FeaturesCodec codec = new FeaturesCodec();
 
     /** A frame; its flow as the record, which is half as large as the fields; and what moves, where that is known. */
     public record Input(RgbImage frame, byte[] flow, Optional<MovingTokens> moving) {}
@@ -78,11 +76,9 @@ public final class FeaturesStep implements FrameStep<FeaturesStep.Input> {
         List<FrameContext> contexts = inputs.stream()
                 .map(input -> new FrameContext(input.frame(), FlowCodec.decode(input.flow()), input.moving()))
                 .toList();
-        List<byte[]> records = new ArrayList<>(inputs.size());
-        for (FrameFeatures features : extractors.with(one -> one.extractAll(contexts))) {
-            records.add(codec.encode(features));
-        }
-        return records;
+        return extractors.with(one -> one.extractAll(contexts)).stream()
+                .map(FrameFeatures::encode)
+                .toList();
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,7 +38,6 @@ public final class NetworkFeatures implements FeatureExtractor {
     private final TokenNetwork network;
 
     /**
-     * @param models where the model is, of the name {@code features.model}
      * @throws FlowCutException of type MissingModel when there is no such model, of type Config when it does not take
      *     images of {@code features.size}
      */
@@ -67,15 +67,14 @@ public final class NetworkFeatures implements FeatureExtractor {
                 flow(context).map(FlowColourWheel::render).ifPresent(wanted::add);
             }
         }
-        List<float[]> keys = network.run(wanted);
+        Iterator<float[]> keys = network.run(wanted).iterator();
         List<FrameFeatures> features = new ArrayList<>(contexts.size());
-        int next = 0;
         for (FrameContext context : contexts) {
-            float[] rgb = keys.get(next++);
+            float[] rgb = keys.next();
             boolean moves = !context.flow().isEmpty();
             float[] motion = motion(context, rows, columns);
             if (drawn) {
-                float[] flow = moves ? keys.get(next++) : new float[rgb.length];
+                float[] flow = moves ? keys.next() : new float[rgb.length];
                 features.add(new FrameFeatures(rows, columns, rgb, flow, motion));
             } else {
                 float[] flow = moves ? Distinction.ofMotion(motion) : new float[0];

@@ -36,7 +36,7 @@ final class ResidualMotion {
      */
     static float[] of(FlowPair flow, int rows, int columns) {
         Optional<FlowField> other = flow.forward().isPresent() ? flow.backward() : Optional.empty();
-        FlowField one = flow.forward().or(flow::backward).orElseThrow();
+        FlowField one = flow.any().orElseThrow();
         float[] residual = residual(one);
         if (other.isPresent()) {
             float[] second = residual(other.get());

@@ -32,9 +32,6 @@ final class AffinityGraph {
     AffinityGraph(int tokens, long[] bits, double eps, boolean zeroJoins) {
         this.tokens = tokens;
         this.words = (tokens + 63) / 64;
-        if (bits.length != words * words * 64) {
-            throw new IllegalArgumentException(bits.length + " words for " + tokens + " tokens");
-        }
         this.bits = bits;
         this.eps = eps;
         this.zeroJoins = zeroJoins;
@@ -96,12 +93,7 @@ final class AffinityGraph {
         return word;
     }
 
-    /**
-     * W x = eps * sum(x) + (1 - eps) * B x with the bits B, masks applied.
-     *
-     * @param x vector of length N
-     * @param y receives W x
-     */
+    /** y = W x = eps * sum(x) + (1 - eps) * B x with the bits B, masks applied. */
     void multiply(double[] x, double[] y) {
         double sum = 0;
         double maskedSum = 0;

@@ -18,9 +18,6 @@ record Bipartition(byte[] foreground, boolean complemented, int seed, byte[] com
 
     /** @param x eigenvector, rows * columns entries in row-major order, the first entry of largest magnitude positive */
     static Bipartition of(double[] x, int rows, int columns) {
-        if (x.length != rows * columns) {
-            throw new IllegalArgumentException(x.length + " entries for a grid of " + rows + "x" + columns);
-        }
         double mean = Arrays.stream(x).sum() / x.length;
         byte[] foreground = new byte[x.length];
         int largestMagnitude = 0;

@@ -51,7 +51,7 @@ final class LanczosEigensolver {
     private final int capacity;
     private final double[][] basis;
     private final double[][] projected;
-    private final ProjectedEigensolver ritz;
+    private final ProjectedEigensolver ritz = new ProjectedEigensolver();
     private final double[] scale;
     private final double[] first;
     private final double[] scaled;
@@ -68,16 +68,10 @@ final class LanczosEigensolver {
         capacity = Math.min(BASIS, tokens - 1);
         basis = new double[capacity + 1][tokens];
         projected = new double[capacity][capacity];
-        ritz = new ProjectedEigensolver();
         scale = new double[tokens];
         first = new double[tokens];
         scaled = new double[tokens];
         next = new double[tokens];
-    }
-
-    /** Number of tokens of the graphs to solve. */
-    int tokens() {
-        return tokens;
     }
 
     /** @param near x of an earlier cut of the graph, to start from; all zero for the fixed start vector */

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  * sides, how much more alike the mask's tokens are than they are like the rest, and how surely the mask moves and what
  * surrounds it does not. Motion counts twice, as a cut of the still background has none; without flow it is left out.
  */
-final class MaskScore {
+record MaskScore(FrameFeatures frame, TokenFeatures features) {
     /** Difference of mean affinities that counts as full contrast. */
     private static final double FULL_CONTRAST = 0.4;
     /** How much motion around the mask counts against motion inside: flow reaches over the border of what moves. */
@@ -18,20 +18,6 @@ final class MaskScore {
     private static final int RING_START = 1;
 
     private static final int RING_END = 3;
-
-    private final FrameFeatures frame;
-    private final TokenFeatures features;
-    private final double[] inside;
-    private final double[] rest;
-    private final boolean flowKnown;
-
-    MaskScore(FrameFeatures frame, TokenFeatures features) {
-        this.frame = frame;
-        this.features = features;
-        inside = new double[features.dimensions()];
-        rest = new double[features.dimensions()];
-        flowKnown = IntStream.range(0, frame.flow().length).anyMatch(i -> frame.flow()[i] != 0);
-    }
 
     /**
      * The score of one mask; all arrays are row-major, 1 inside and 0 outside.
@@ -43,6 +29,7 @@ final class MaskScore {
      */
     double of(byte[] mask, byte[] component, byte[] covered, double eigenvalue) {
         double appearance = contrast(component, covered) * clip(1 - eigenvalue);
+        boolean flowKnown = IntStream.range(0, frame.flow().length).anyMatch(i -> frame.flow()[i] != 0);
         return Math.sqrt(flowKnown ? motionContrast(mask) * Math.sqrt(appearance) : appearance);
     }
 
@@ -63,8 +50,8 @@ final class MaskScore {
         if (area == 0 || others == 0) {
             return 0;
         }
-        features.sum(component, inside);
-        features.sum(outside, rest);
+        double[] inside = features.sum(component);
+        double[] rest = features.sum(outside);
         double within = 0;
         double across = 0;
         for (int k = 0; k < inside.length; k++) {

@@ -1,11 +1,9 @@
 package io.flowcut.activities.propose.cuts.ncut;
 
 import io.flowcut.activities.base.step.FrameStep;
-import io.flowcut.activities.base.step.Lending;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.objects.ProposalCodec;
-import io.flowcut.activities.propose.cuts.features.FeaturesCodec;
 import io.flowcut.activities.propose.cuts.features.FrameFeatures;
 import io.flowcut.workflows.config.NcutConfig;
 import java.util.List;
@@ -23,17 +21,16 @@ public final class NcutStep implements FrameStep<byte[]> {
     private static final long BYTES_PER_FRAME = 2 << 20;
 
     private final Records features;
-    private final Lending<NormalizedCut> cutters;
+    private final NormalizedCut cut;
     /** The record that is read next, where {@link #bytes} looked at it. */
     private byte @Nullable [] next;
 
     private long bytes;
-    private final FeaturesCodec codec = new FeaturesCodec();
 
     /** @param features features of the chunk, all of one size; closed with this */
     public NcutStep(Records features, NcutConfig config) {
         this.features = features;
-        cutters = new Lending<>(() -> new NormalizedCut(config), cutter -> {});
+        cut = new NormalizedCut(config);
     }
 
     private static long bytes(FrameFeatures frame) {
@@ -44,11 +41,7 @@ public final class NcutStep implements FrameStep<byte[]> {
                 + tokens * tokens / Byte.SIZE;
     }
 
-    /**
-     * The key of the token masks of a chunk.
-     *
-     * @param features key of its features
-     */
+    /** The key of the token masks of a chunk whose features have this key. */
     public static StepKey key(StepKey features, NcutConfig config) {
         return StepKey.of("ncut", VERSION).input(features.hex()).config(config);
     }
@@ -63,9 +56,8 @@ public final class NcutStep implements FrameStep<byte[]> {
     @Override
     public List<byte[]> compute(List<byte[]> inputs) {
         return inputs.stream()
-                .map(codec::decode)
-                .map(frame -> ProposalCodec.encode(
-                        frame.columns(), frame.rows(), cutters.with(cutter -> cutter.process(frame))))
+                .map(FrameFeatures::decode)
+                .map(frame -> ProposalCodec.encode(frame.columns(), frame.rows(), cut.process(frame)))
                 .toList();
     }
 
@@ -73,7 +65,7 @@ public final class NcutStep implements FrameStep<byte[]> {
     public long bytes() {
         if (bytes == 0) {
             next = features.next();
-            bytes = bytes(codec.decode(next));
+            bytes = bytes(FrameFeatures.decode(next));
         }
         return bytes;
     }

@@ -9,7 +9,6 @@ import io.flowcut.workflows.config.NcutConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Token masks of a frame by repeated normalised cuts of its affinity graph (Shi and Malik 2000; MaskCut, Wang et al.
@@ -18,18 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The affinity of the first mask serves all: masking a token clears its row and its column. From the second mask on, one
  * that overlaps an earlier one with an IoU above 0.5, or that covers at most {@code ncut.minArea} of the tokens, ends the
  * search.
- *
- * <p>Working memory is reused from frame to frame: an instance serves one caller at a time.
  */
-public final class NormalizedCut {
+public record NormalizedCut(NcutConfig config) {
     private static final double SAME_MASK_IOU = 0.5;
-
-    private final NcutConfig config;
-    private @Nullable LanczosEigensolver solver;
-
-    public NormalizedCut(NcutConfig config) {
-        this.config = config;
-    }
 
     /**
      * The masks of a frame, in the order in which they were found; disjoint, none empty, at most {@code ncut.maxMasks}. A
@@ -45,14 +35,12 @@ public final class NormalizedCut {
         if (tokens < 2) {
             return List.of();
         }
-        if (solver == null || solver.tokens() != tokens) {
-            solver = new LanczosEigensolver(tokens);
-        }
+        LanczosEigensolver solver = new LanczosEigensolver(tokens);
         TokenFeatures features = TokenFeatures.of(frame, config.alpha());
         AffinityGraph graph = AffinityGraph.of(features, config);
         MaskScore score = new MaskScore(frame, features);
         List<FrameObject> masks = new ArrayList<>();
-        List<byte[]> components = new ArrayList<>();
+        List<Rle> components = new ArrayList<>();
         byte[] covered = new byte[tokens];
         // Each cut starts from the vector of the one before.
         double[] near = new double[tokens];
@@ -62,10 +50,11 @@ public final class NormalizedCut {
             near = eigenvector.values();
             byte[] component =
                     Bipartition.of(near, frame.rows(), frame.columns()).component();
-            if (!components.isEmpty() && isLast(component, components)) {
+            Rle whole = Rle.encode(new BinaryMask(frame.columns(), frame.rows(), component));
+            if (!components.isEmpty() && isLast(whole, components, tokens)) {
                 break;
             }
-            components.add(component);
+            components.add(whole);
             byte[] rest = new byte[tokens];
             for (int i = 0; i < tokens; i++) {
                 rest[i] = (byte) (component[i] & ~covered[i]);
@@ -83,21 +72,8 @@ public final class NormalizedCut {
         return masks;
     }
 
-    private boolean isLast(byte[] component, List<byte[]> earlier) {
-        if ((double) new BinaryMask(component.length, 1, component).area() / component.length <= config.minArea()) {
-            return true;
-        }
-        for (byte[] other : earlier) {
-            int both = 0;
-            int either = 0;
-            for (int i = 0; i < component.length; i++) {
-                both += component[i] & other[i];
-                either += component[i] | other[i];
-            }
-            if (both > SAME_MASK_IOU * either) {
-                return true;
-            }
-        }
-        return false;
+    private boolean isLast(Rle component, List<Rle> earlier, int tokens) {
+        return (double) component.area() / tokens <= config.minArea()
+                || earlier.stream().anyMatch(other -> other.iou(component) > SAME_MASK_IOU);
     }
 }

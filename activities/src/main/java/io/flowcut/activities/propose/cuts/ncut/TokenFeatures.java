@@ -1,15 +1,12 @@
 package io.flowcut.activities.propose.cuts.ncut;
 
 import io.flowcut.activities.propose.cuts.features.FrameFeatures;
-import java.util.Arrays;
 
 /**
  * Unit features of both parts side by side, weighted such that the inner product of two rows is their affinity
  * alpha * cos(rgb) + (1 - alpha) * cos(flow). A part of weight zero is left out.
  *
- * @param tokens number of tokens N
- * @param dimensions length K of a row
- * @param values (N, K) row-major; a row part is zero where the feature is zero or has no finite length
+ * @param values (N tokens, K dimensions) row-major; a row part is zero where the feature is zero or has no finite length
  */
 record TokenFeatures(int tokens, int dimensions, float[] values) {
 
@@ -41,17 +38,16 @@ record TokenFeatures(int tokens, int dimensions, float[] values) {
         }
     }
 
-    /** Puts the sum of the rows of the marked tokens into {@code sum} (length K). */
-    void sum(byte[] marked, double[] sum) {
-        Arrays.fill(sum, 0);
+    /** The sum of the rows of the marked tokens. */
+    double[] sum(byte[] marked) {
+        double[] sum = new double[dimensions];
         for (int i = 0; i < tokens; i++) {
-            if (marked[i] == 0) {
-                continue;
-            }
-            int at = i * dimensions;
-            for (int k = 0; k < dimensions; k++) {
-                sum[k] += values[at + k];
+            if (marked[i] != 0) {
+                for (int k = 0; k < dimensions; k++) {
+                    sum[k] += values[i * dimensions + k];
+                }
             }
         }
+        return sum;
     }
 }

@@ -95,21 +95,16 @@ public final class Background {
      */
     float[][] process(float[][] objects, List<Evidence> evidence, FlowField grid) {
         @Nullable Homography[][] ways = ways(evidence);
-        Likenesses[] now = new Likenesses[objects.length];
-        IntStream.range(0, now.length)
+        Likenesses[] now = IntStream.range(0, objects.length)
                 .parallel()
-                .forEach(t -> now[t] =
-                        compare(ways[t], objects, grid, (i, key, place) -> likeness(pictures.get(t), i, key, place)));
-        float[][] changes = new float[objects.length][];
-        IntStream.range(0, now.length)
+                .mapToObj(t ->
+                        compare(ways[t], objects, grid, (i, key, place) -> likeness(pictures.get(t), i, key, place)))
+                .toArray(Likenesses[]::new);
+        Likeness usual = (i, key, place) -> now[key * EVERY].likeness()[place];
+        float[][] changes = IntStream.range(0, now.length)
                 .parallel()
-                .forEach(t -> changes[t] = change(
-                        now[t],
-                        compare(
-                                ways[t],
-                                objects,
-                                grid,
-                                (i, key, place) -> now[key * EVERY].likeness()[place])));
+                .mapToObj(t -> change(now[t], compare(ways[t], objects, grid, usual)))
+                .toArray(float[][]::new);
         for (int t = 0; t < objects.length; t++) {
             float[] change = changes[t];
             for (int i = 0; i < change.length; i++) {

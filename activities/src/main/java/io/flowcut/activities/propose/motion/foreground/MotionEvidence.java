@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,12 +75,7 @@ public final class MotionEvidence {
     public record Evidence(
             float[] moving, Optional<FlowField> motion, Optional<Homography> next, Optional<Homography> last) {}
 
-    /**
-     * Evidence, per frame.
-     *
-     * @param flows flow of each frame of the shot on the coarse grid, in cells
-     * @param tokens tokens of each frame, all on the same grid
-     */
+    /** The evidence of each frame of a shot, from its flow on the coarse grid and its tokens. */
     public static List<Evidence> of(List<FlowPair> flows, List<FrameTokens> tokens) {
         int frames = flows.size();
         @Nullable Side[] forward = new @Nullable Side[frames];
@@ -102,8 +98,7 @@ public final class MotionEvidence {
             Optional<FlowField> motion = Optional.empty();
             if (one != null) {
                 Path other = next != null && last != null ? last : one;
-                FlowField size =
-                        flows.get(t).forward().or(flows.get(t)::backward).orElseThrow();
+                FlowField size = flows.get(t).any().orElseThrow();
                 moving = moving(one, other, size.width(), size.height(), frame);
                 motion = Optional.of(motion(forward[t], backward[t], size));
             }
@@ -144,9 +139,8 @@ public final class MotionEvidence {
                 float bx = target.value(back.vectors(), 2, 0);
                 float by = target.value(back.vectors(), 2, 1);
                 double off = FlowField.length(dx + bx, dy + by);
-                double length = FlowField.length(dx, dy);
                 error[i] = (float) off;
-                trusted[i] = off < 0.1 + 0.1 * length;
+                trusted[i] = off < 0.1 + 0.1 * FlowField.length(dx, dy);
                 trust += trusted[i] ? 1 : 0;
             }
         }
@@ -211,12 +205,11 @@ public final class MotionEvidence {
 
     private static float[] moving(Path one, Path other, int width, int height, FrameTokens frame) {
         float unit = REFERENCE_WIDTH / Math.max(width, height);
-        float[] motion = join(one, other, Path::motion, unit);
-        float[] error = join(one, other, Path::error, unit);
-        motion = PlaneFilter.resize(motion, width, height, 1, frame.columns(), frame.rows());
-        error = PlaneFilter.resize(error, width, height, 1, frame.columns(), frame.rows());
-        float[] near = join(one, other, Path::near, 1);
-        near = PlaneFilter.resize(near, width, height, 1, frame.columns(), frame.rows());
+        UnaryOperator<float[]> inTokens =
+                cells -> PlaneFilter.resize(cells, width, height, 1, frame.columns(), frame.rows());
+        float[] motion = inTokens.apply(join(one, other, Path::motion, unit));
+        float[] error = inTokens.apply(join(one, other, Path::error, unit));
+        float[] near = inTokens.apply(join(one, other, Path::near, 1));
         float[] evidence = new float[motion.length];
         for (int i = 0; i < evidence.length; i++) {
             double ratio = motion[i] / (NOISE + error[i]);

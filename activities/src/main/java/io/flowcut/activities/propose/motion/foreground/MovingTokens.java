@@ -20,13 +20,7 @@ public record MovingTokens(int rows, int columns, float[] values) {
     /** To be raised when the same chunk gives others. */
     public static final int VERSION = 4;
 
-    /**
-     * Looks at a chunk.
-     *
-     * @param flow its {@link CoarseFlow}, with fields to both sides
-     * @param tokens its {@link FrameTokens}
-     * @return those of each frame
-     */
+    /** Those of each frame of a chunk, from its {@link CoarseFlow} with fields to both sides, and its {@link FrameTokens}. */
     public static List<MovingTokens> of(Records flow, Records tokens, int frames) {
         List<FlowPair> flows = new ArrayList<>(frames);
         List<FrameTokens> pictures = new ArrayList<>(frames);

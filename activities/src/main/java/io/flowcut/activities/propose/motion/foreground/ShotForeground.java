@@ -18,8 +18,6 @@ import java.util.Optional;
 public record ShotForeground(
         int rows, int columns, TokenScores scores, Background background, float[][] objects, float[][] behind) {
     /**
-     * Looks at a shot.
-     *
      * @param background has its images
      * @param passed is run after motion, the graph and the background, as far as they are reached
      * @return empty where nothing moves

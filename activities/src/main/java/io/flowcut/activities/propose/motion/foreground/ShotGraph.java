@@ -50,9 +50,7 @@ final class ShotGraph {
     private final float[] weights;
     private final double[] degrees;
 
-    /**
-     * @param shot tokens of each frame, all on the same grid
-     */
+    /** @param shot tokens of each frame, all on the same grid */
     ShotGraph(List<FrameTokens> shot) {
         this.shot = shot;
         frames = shot.size();
@@ -153,8 +151,6 @@ final class ShotGraph {
     }
 
     /**
-     * Spreads scores over the shot.
-     *
      * @param scores for each frame and token, from 0 to 1
      * @param trust how much each of them counts, above 0
      * @return what follows for each token, from 0 to 1
@@ -170,11 +166,12 @@ final class ShotGraph {
         }
         double[] product = new double[all];
         multiply(x, own, product);
+        double squares = 0;
         for (int i = 0; i < all; i++) {
             residual[i] = own[i] * x[i] - product[i];
+            squares += own[i] * own[i] * x[i] * x[i];
         }
-        double wanted = ACCURACY * ACCURACY * dot(own, own, x, x);
-        conjugateGradients(x, own, residual, product, wanted);
+        conjugateGradients(x, own, residual, product, ACCURACY * ACCURACY * squares);
         float[][] spread = new float[frames][tokens];
         for (int i = 0; i < all; i++) {
             spread[i / tokens][i % tokens] = (float) Math.min(1, Math.max(0, x[i]));
@@ -234,14 +231,6 @@ final class ShotGraph {
         double sum = 0;
         for (int i = 0; i < a.length; i++) {
             sum += a[i] * b[i];
-        }
-        return sum;
-    }
-
-    private static double dot(double[] a, double[] b, double[] c, double[] d) {
-        double sum = 0;
-        for (int i = 0; i < a.length; i++) {
-            sum += a[i] * b[i] * c[i] * d[i];
         }
         return sum;
     }

@@ -25,8 +25,6 @@ public record TokenScores(List<Evidence> evidence, float[][] values, double bord
     private static final double LEAST_BORDER = 0.4;
 
     /**
-     * Looks at a shot.
-     *
      * @param passed is run when motion is measured, and when the graph has spread it
      * @return empty where nothing moves
      */

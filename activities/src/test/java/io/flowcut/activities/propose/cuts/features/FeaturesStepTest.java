@@ -80,9 +80,8 @@ class FeaturesStepTest {
         FrameRange chunk = new FrameRange(first, end);
         FeaturesStep step = new FeaturesStep(
                 source.info(), source.open(), StepRecords.open(flow(pairing, chunk)), List.of(), FakeExtractor::new);
-        List<FrameFeatures> features = StepRecords.of(step, chunk).stream()
-                .map(new FeaturesCodec()::decode)
-                .toList();
+        List<FrameFeatures> features =
+                StepRecords.of(step, chunk).stream().map(FrameFeatures::decode).toList();
         assertThat(source.stillOpen()).isZero();
         assertThat(extractorsOpen).isZero();
         return features;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.base.step.StepRecords;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.ProposalCodec;
-import io.flowcut.activities.propose.cuts.features.FeaturesCodec;
 import io.flowcut.activities.propose.cuts.features.FrameFeatures;
 import io.flowcut.workflows.config.NcutConfig;
 import io.flowcut.workflows.video.FrameRange;
@@ -26,7 +25,7 @@ class NcutStepTest {
     @Test
     void cutsEveryFrameInOrder() {
         List<FrameFeatures> frames = List.of(features(3), features(5), features(6));
-        List<byte[]> records = frames.stream().map(new FeaturesCodec()::encode).toList();
+        List<byte[]> records = frames.stream().map(FrameFeatures::encode).toList();
         NcutStep step = new NcutStep(StepRecords.open(records), NcutConfig.DEFAULT);
         assertThat(step.bytes()).isPositive();
         List<byte[]> masks = StepRecords.of(step, new FrameRange(4, 7));

@@ -9,8 +9,7 @@ import java.util.Random;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 
-class FeaturesCodecTest {
-    private final FeaturesCodec codec = new FeaturesCodec();
+class FrameFeaturesTest {
 
     private static FrameFeatures random(int rows, int columns, int rgb, int flow) {
         Random random = new Random(1);
@@ -32,21 +31,21 @@ class FeaturesCodecTest {
     @Test
     void keepsValuesToHalfPrecision() {
         FrameFeatures features = random(3, 5, 7, 2);
-        byte[] record = codec.encode(features);
+        byte[] record = features.encode();
         assertThat(record).hasSize(20 + 2 * 15 * (7 + 2 + 1));
-        FrameFeatures read = codec.decode(record);
+        FrameFeatures read = FrameFeatures.decode(record);
         assertThat(read.rows()).isEqualTo(3);
         assertThat(read.columns()).isEqualTo(5);
         assertClose(read.rgb(), features.rgb());
         assertClose(read.flow(), features.flow());
         assertClose(read.motion(), features.motion());
-        assertThat(codec.encode(read)).isEqualTo(record);
+        assertThat(read.encode()).isEqualTo(record);
     }
 
     @Test
     void theFlowPartMayBeEmpty() {
         FrameFeatures read =
-                codec.decode(codec.encode(new FrameFeatures(2, 3, new float[6], new float[0], new float[2 * 3])));
+                FrameFeatures.decode(new FrameFeatures(2, 3, new float[6], new float[0], new float[2 * 3]).encode());
         assertThat(read.flow()).isEmpty();
         assertThat(read.motion()).containsOnly(0).hasSize(6);
     }
@@ -60,7 +59,7 @@ class FeaturesCodecTest {
 
     @Test
     void refusesWhatIsNoRecord() {
-        byte[] record = codec.encode(random(2, 2, 3, 1));
+        byte[] record = random(2, 2, 3, 1).encode();
         for (int length = 0; length < record.length; length++) {
             assertRefused(Arrays.copyOf(record, length));
         }
@@ -78,7 +77,7 @@ class FeaturesCodecTest {
     }
 
     private void assertRefused(byte[] record) {
-        assertThatThrownBy(() -> codec.decode(record))
+        assertThatThrownBy(() -> FrameFeatures.decode(record))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageStartingWith("features record: ");
     }
