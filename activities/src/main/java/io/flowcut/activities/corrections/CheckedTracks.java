@@ -144,6 +144,22 @@ public final class CheckedTracks {
                         .forEach(video -> consumer.accept(video, file.corrections()))));
     }
 
+    /** Copies the corrections of an output folder to another one, without the masks that nobody has vouched for. */
+    public static void copyTaught(FileSystem files, Location from, Location to) {
+        files.list(from.resolve(OutputNames.CHECKED), entry -> {
+            Location copy =
+                    to.resolve(OutputNames.CHECKED).resolve(entry.location().name());
+            if (name(entry).isPresent()) {
+                CorrectionFile.read(files, entry.location())
+                        .ifPresent(file -> new CorrectionFile(
+                                        file.video(), file.corrections().taught())
+                                .write(files, copy));
+            } else if (!entry.folder() && !copy.name().startsWith(".")) {
+                files.copy(entry.location(), copy);
+            }
+        });
+    }
+
     private static Location folder(String output) {
         return Location.of(RunManifest.published(output)).resolve(OutputNames.CHECKED);
     }
@@ -342,7 +358,9 @@ public final class CheckedTracks {
         VideoInfo info = video.info();
         return CorrectionFile.read(files, folder(output).resolve(info.source().videoId() + ENDING))
                 .filter(file -> file.video() != null && file.video().digest().equals(info.digest()))
-                .map(file -> apply(file.corrections(), video, matching, store))
+                .map(file -> fitting(file.corrections(), video)
+                        .apply(VideoTracks.read(store, video).tracks()))
+                .map(tracks -> VideoTracks.replace(store, video, tracks, matching, video.naming()))
                 .orElse(video);
     }
 
@@ -355,28 +373,26 @@ public final class CheckedTracks {
         String id = video.videoId();
         Applied known = applied.get(id);
         if (known == null || !known.found().equals(video) || !known.matching().equals(matching)) {
-            Corrections corrections = of(video.info());
+            List<Track> tracks = VideoTracks.read(store, video).tracks();
+            Corrections corrections = fitting(of(video.info()), video).on(tracks);
             known = new Applied(
                     video,
                     matching,
-                    apply(corrections, video, matching, store),
-                    corrections.tracks().stream().map(one -> one.track().id()).collect(Collectors.toSet()),
+                    VideoTracks.replace(store, video, corrections.apply(tracks), matching, video.naming()),
+                    Corrections.numbers(corrections.tracks()),
                     corrections.tracks().stream().map(CheckedTrack::category).collect(Collectors.toSet()));
             applied.put(id, known);
         }
         return known;
     }
 
-    private static VideoResult apply(
-            Corrections corrections, VideoResult video, MatchingConfig matching, ArtifactStore store) {
-        VideoInfo info = video.info();
-        String id = info.source().videoId();
-        if (!corrections.fit(info)) {
+    private static Corrections fitting(Corrections corrections, VideoResult video) {
+        String id = video.videoId();
+        if (!corrections.fit(video.info())) {
             throw FlowCutException.badInput(
                     OutputNames.CHECKED, "the corrections of " + id + " have masks that are not of its size or length");
         }
-        List<Track> tracks = corrections.apply(VideoTracks.read(store, video).tracks());
-        return VideoTracks.replace(store, video, tracks, matching, video.naming());
+        return corrections;
     }
 
     /**

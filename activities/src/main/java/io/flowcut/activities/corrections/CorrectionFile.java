@@ -49,7 +49,7 @@ record CorrectionFile(
         }
     }
 
-    CorrectionFile(Video video, Corrections corrections) {
+    CorrectionFile(@Nullable Video video, Corrections corrections) {
         this(video, corrections.tracks(), corrections.removed(), corrections.left(), corrections.edges());
     }
 

@@ -18,14 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -43,18 +41,38 @@ public record Corrections(
 
     public static final Corrections NONE = new Corrections(List.of(), List.of(), Set.of());
 
+    /** A deleted object stays away also where it is found for longer, up to so many times. */
+    private static final int LONGER = 10;
+
     /**
-     * A track as it was drawn, and its class.
+     * A track as people saw or drew it, and its class. Masks with a score below 1 are a model's, which nobody has vouched for.
      *
      * @param layers by frame, where it is not 0, which is the layer of all that FlowCut finds; a higher layer hides a lower one
+     * @param openOn for an open track, the digest of the labelling that people saw; another one continues it, as {@link OpenTracks} says. Empty
+     *     where all its masks stay
      */
     public record CheckedTrack(
             Track track,
             String category,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Integer> layers) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Integer> layers,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String openOn) {
         public CheckedTrack {
+            openOn = openOn == null ? "" : openOn;
             // JSON of a track on layer 0 has none.
             layers = layers == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(layers));
+        }
+
+        public CheckedTrack(Track track, String category, Map<Integer, Integer> layers) {
+            this(track, category, layers, "");
+        }
+
+        /** The masks that a person drew or vouched for. Only these may teach a model. */
+        public List<TrackMask> own() {
+            return track.masks().stream().filter(mask -> mask.score() == 1).toList();
+        }
+
+        boolean staysOpen() {
+            return !openOn.isEmpty();
         }
 
         /** Masks that a person checked have the score 1. */
@@ -119,11 +137,56 @@ public record Corrections(
 
     /** The labels of a video: {@link #merge}, without what {@link Occlusion} hides. */
     public List<Track> apply(List<Track> found) {
-        return Lineage.carry(visible(merge(found)), List.of(found));
+        Corrections present = on(found);
+        return Lineage.carry(present.visible(present.mergeAsStored(found)), List.of(found));
+    }
+
+    /** The same, with the open tracks continued by a labelling. The numbers of the checked tracks are then those of its labels. */
+    public Corrections on(List<Track> found) {
+        String labelling = tracks.stream().anyMatch(CheckedTrack::staysOpen) ? labelling(found) : "";
+        List<CheckedTrack> open = tracks.stream()
+                .filter(one -> one.staysOpen() && !one.openOn().equals(labelling))
+                .toList();
+        if (open.isEmpty()) {
+            return this;
+        }
+        List<CheckedTrack> all = new ArrayList<>(tracks);
+        all.removeAll(open);
+        Set<Integer> staying = numbers(all);
+        // What a person marked outweighs what they deleted, which may have been a poor track of the same object.
+        List<Track> free = new Corrections(all, List.of(), left, edges)
+                .mergeAsStored(found).stream()
+                        .filter(track -> !staying.contains(track.id()) && !left.contains(digest(track.masks())))
+                        .toList();
+        all.addAll(OpenTracks.continued(open, free, labelling));
+        return new Corrections(all, removed, left, edges);
+    }
+
+    static Set<Integer> numbers(List<CheckedTrack> tracks) {
+        return tracks.stream().map(one -> one.track().id()).collect(Collectors.toCollection(HashSet::new));
+    }
+
+    static String labelling(List<Track> found) {
+        Sha256 digest = new Sha256();
+        found.forEach(track -> digest.text(digest(track.masks())));
+        return digest.hex();
+    }
+
+    /** What a model may learn from: a person's own masks, which no labelling continues, and the deleted tracks. */
+    Corrections taught() {
+        List<CheckedTrack> own = tracks.stream()
+                .filter(one -> !one.own().isEmpty())
+                .map(one -> new CheckedTrack(new Track(one.track().id(), 1, one.own()), one.category(), one.layers()))
+                .toList();
+        return new Corrections(own, deleted(), left, edges);
     }
 
     /** Puts the checked tracks in the place of what a labelling found of the same objects. */
     public List<Track> merge(List<Track> found) {
+        return on(found).mergeAsStored(found);
+    }
+
+    private List<Track> mergeAsStored(List<Track> found) {
         NearbyTracks<Track> classed = new NearbyTracks<>(
                 found.stream().filter(track -> track.named() != null).toList(), Track::masks);
         NearbyTracks<CheckedTrack> checked =
@@ -136,10 +199,12 @@ public record Corrections(
         for (Track track : found) {
             unreplaced(track, checked, gone).forEach(piece -> (ids.add(piece.id()) ? all : homeless).add(piece));
         }
-        PrimitiveIterator.OfInt free = IntStream.iterate(1, id -> id + 1)
-                .filter(id -> !ids.contains(id))
-                .iterator();
-        homeless.forEach(track -> all.add(track.numbered(free.nextInt())));
+        // Open tracks take many numbers of a new labelling. The lowest free ones would change with each deletion.
+        int beyond = tracks.stream().anyMatch(CheckedTrack::staysOpen)
+                ? found.stream().mapToInt(Track::id).max().orElse(0)
+                : 0;
+        homeless.forEach(
+                track -> all.add(track.numbered(ids.add(beyond + track.id()) ? beyond + track.id() : free(ids))));
         all.sort((a, b) -> Integer.compare(a.id(), b.id()));
         return all;
     }
@@ -203,8 +268,10 @@ public record Corrections(
                 .filter(mask -> !replaced.test(mask.frame()) && !takenAway.test(mask.frame()))
                 .filter(mask -> near.stream().noneMatch(one -> one.sampled().shows(mask)))
                 .toList();
-        // A deleted object stays away also where it is found for a few frames more.
-        boolean deleted = same.isEmpty() && !gone.isEmpty() && !left.contains(digest(rest));
+        boolean deleted = same.isEmpty()
+                && !gone.isEmpty()
+                && piece.size() <= LONGER * (piece.size() - rest.size())
+                && !left.contains(digest(rest));
         return deleted ? List.of() : rest;
     }
 

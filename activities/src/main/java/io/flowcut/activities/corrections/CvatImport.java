@@ -137,8 +137,9 @@ public final class CvatImport {
      * @throws FlowCutException of type BadInput when the task is of another video
      */
     public Result compare(
-            CvatTask given, VideoTracks video, Corrections earlier, Set<Integer> ofOtherParts, boolean sure) {
+            CvatTask given, VideoTracks video, Corrections stored, Set<Integer> ofOtherParts, boolean sure) {
         requireSameVideo(given, video);
+        Corrections earlier = stored.on(video.tracks());
         CvatTask task = given.at(video);
         KnownTracks known = new KnownTracks(video, earlier);
         boolean foreign = known.areForeignTo(task);
@@ -149,8 +150,7 @@ public final class CvatImport {
                     "has none of the polygons that export writes of " + video.videoId()
                             + " today; if it belongs there all the same, say --video " + video.videoId());
         }
-        Set<Integer> checked =
-                earlier.tracks().stream().map(one -> one.track().id()).collect(Collectors.toSet());
+        Set<Integer> checked = Corrections.numbers(earlier.tracks());
         CvatMatching matching = new CvatMatching(
                 task, video, known, new CvatMatching.Later(checked, ofOtherParts, has(Option.OVERWRITE)));
         List<CvatObject> all = matching.objects();
@@ -205,7 +205,11 @@ public final class CvatImport {
                 continue;
             }
             int id = before.map(Track::id).orElseGet(() -> Corrections.free(ids));
-            CheckedTrack now = CheckedTrack.of(id, match.masks(), category, layers);
+            // A model's masks that nobody touched do not become a person's.
+            CheckedTrack now = earlierCheck
+                    .filter(one -> same && !has(Option.APPROVE))
+                    .map(one -> new CheckedTrack(one.track(), category, layers, one.openOn()))
+                    .orElseGet(() -> CheckedTrack.of(id, match.masks(), category, layers));
             checked.add(now);
             added += before.isEmpty() ? 1 : 0;
             corrected += before.isPresent() && earlierCheck.filter(now::equals).isEmpty() ? 1 : 0;

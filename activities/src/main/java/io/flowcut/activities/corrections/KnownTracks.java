@@ -51,8 +51,9 @@ final class KnownTracks {
     private final Map<Integer, Map<String, Known>> polygons = new HashMap<>();
 
     /** @param video as it was found, without corrections */
-    KnownTracks(VideoTracks video, Corrections corrections) {
+    KnownTracks(VideoTracks video, Corrections stored) {
         this.video = video;
+        Corrections corrections = stored.on(video.tracks());
         List<Track> merged = corrections.merge(video.tracks());
         Map<Integer, Map<Integer, Rle>> visible = new HashMap<>();
         corrections.visible(merged).forEach(track -> visible.put(track.id(), Pieces.byFrame(track.masks())));

@@ -70,7 +70,7 @@ final class Occlusion {
     }
 
     private boolean isChecked(Seen<Track> seen) {
-        return layers.containsKey(seen.track().id());
+        return layers.containsKey(seen.track().id()) && seen.mask().score() == 1;
     }
 
     private int layer(Seen<Track> seen) {

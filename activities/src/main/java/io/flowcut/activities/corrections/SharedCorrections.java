@@ -36,7 +36,7 @@ final class SharedCorrections {
         this.own = own;
         this.others = others;
         List<CheckedTrack> before = new ArrayList<>(own.orElse(Corrections.NONE).tracks());
-        Set<Integer> ids = before.stream().map(one -> one.track().id()).collect(Collectors.toSet());
+        Set<Integer> ids = Corrections.numbers(before);
         others.forEach((file, corrections) -> {
             List<CheckedTrack> shown = new ArrayList<>();
             NearbyTracks<CheckedTrack> earlier =
@@ -46,8 +46,8 @@ final class SharedCorrections {
                 List<TrackMask> masks = withoutThoseOf(earlier, track.masks());
                 if (!masks.isEmpty() && belongs.test(file, masks)) {
                     int id = ids.add(track.id()) ? track.id() : Corrections.free(ids);
-                    CheckedTrack here =
-                            new CheckedTrack(new Track(id, track.score(), masks), stored.category(), stored.layers());
+                    CheckedTrack here = new CheckedTrack(
+                            new Track(id, track.score(), masks), stored.category(), stored.layers(), stored.openOn());
                     shown.add(here);
                     borrowed.add(new Borrowed(file, stored, here));
                 }

@@ -5,14 +5,17 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,7 +26,8 @@ import java.util.stream.Collectors;
 
 /**
  * Edits of the tracks of one video, which end as the corrections that the same work in CVAT would give: an edited track is checked, with the
- * class that it showed. Every method throws a failure of type BadInput when it cannot be done. Not thread-safe.
+ * class that it showed. A track stays open to the next labelling if it was marked in single frames, or if it is a trained model's and was only
+ * named, accepted or corrected in single frames. Every method throws a failure of type BadInput when it cannot be done. Not thread-safe.
  */
 public final class TrackEdits {
     /** A mask that keeps less than this share when an object is taken out of it was that object. */
@@ -32,20 +36,34 @@ public final class TrackEdits {
     /** From this IoU on, a mask is still the one that a person saw. */
     private static final double SAME = 0.5;
 
+    /** From this IoU on, a model's mask is of the object that a person marks. A mask of two or three objects reaches it. */
+    private static final double MARKED = 0.3;
+
     /** The tracks as they are now, by number. */
     private final Map<Integer, Track> tracks = new TreeMap<>();
 
     private final Map<Integer, CheckedTrack> checked = new TreeMap<>();
     private final List<List<TrackMask>> removed;
 
+    private final List<Track> found;
+    private final boolean learned;
+
+    /** The scores of those masks of edited tracks that stay a model's. */
+    private final IdentityHashMap<Rle, Double> scores = new IdentityHashMap<>();
+
+    private String labelling = "";
     private List<FrameRange> complete;
 
     /**
      * @param found the tracks of the labelling, without corrections
      * @param complete as {@link CompleteFrames} has them
+     * @param learned whether a trained model found the tracks
      */
-    public TrackEdits(List<Track> found, Corrections earlier, List<FrameRange> complete) {
+    public TrackEdits(List<Track> found, Corrections stored, List<FrameRange> complete, boolean learned) {
+        this.found = found;
         this.complete = complete;
+        this.learned = learned;
+        Corrections earlier = stored.on(found);
         earlier.merge(found).forEach(track -> tracks.put(track.id(), track));
         earlier.tracks().forEach(one -> checked.put(one.track().id(), one));
         removed = new ArrayList<>(earlier.removed());
@@ -57,11 +75,22 @@ public final class TrackEdits {
     }
 
     public void name(int id, String category) {
-        put(id, masks(id), category, layers(id));
+        if (checked.containsKey(id)) {
+            vouch(id, category, Map.of());
+        } else if (learned) {
+            // The next model's track is known by this mask.
+            TrackMask surest = Collections.max(track(id).masks(), Comparator.comparingDouble(TrackMask::score));
+            vouch(id, category, Map.of(surest.frame(), surest.mask()));
+        } else {
+            put(id, masks(id), category, layers(id));
+        }
     }
 
     public void delete(int id) {
-        removed.add(track(id).masks());
+        // A mark that is taken back says nothing against its object.
+        if (!isMarkedOnly(id)) {
+            removed.add(track(id).masks());
+        }
         tracks.remove(id);
         checked.remove(id);
     }
@@ -74,13 +103,14 @@ public final class TrackEdits {
         NavigableMap<Integer, Rle> masks = new TreeMap<>();
         Map<Integer, Integer> layers = new HashMap<>();
         String category = Corrections.OBJECT;
+        boolean marks = ids.stream().allMatch(this::isMarkedOnly);
         for (int id : ids) {
             masks(id).forEach((frame, mask) -> masks.merge(frame, mask, Rle::or));
             layers(id).forEach((frame, layer) -> layers.merge(frame, layer, Math::max));
             category = category.equals(Corrections.OBJECT) ? track(id).className() : category;
             delete(id);
         }
-        put(ids.get(0), masks, category, layers);
+        put(ids.get(0), masks, category, layers, marks);
     }
 
     /** Makes a new track of the masks from a frame on. */
@@ -128,8 +158,22 @@ public final class TrackEdits {
     /** Gives a track other masks in some frames; an empty one ends it there. */
     public void mend(int id, Map<Integer, Rle> drawn) {
         NavigableMap<Integer, Rle> masks = masks(id);
-        masks.putAll(drawn);
-        reshape(id, visible(masks));
+        // In a shorter track, the mask may be all that tells which found track it replaces.
+        if (isOpen(id) && drawn.size() == 1 && visible(drawn).size() == 1 && (masks.size() > 3 || isMarkedOnly(id))) {
+            vouch(id, track(id).className(), drawn);
+        } else {
+            masks.putAll(drawn);
+            reshape(id, visible(masks));
+        }
+    }
+
+    /** The track whose mask in a frame is replaced when a person marks its object again. */
+    public Optional<Integer> markedAgain(int frame, Rle drawn) {
+        return at(frame).stream()
+                .filter(seen -> learned || isOpen(seen.track().id()))
+                .filter(seen -> seen.pixels().iou(drawn) >= (isOwn(seen) ? SAME : MARKED))
+                .max(Comparator.comparingDouble(seen -> seen.pixels().iou(drawn)))
+                .map(seen -> seen.track().id());
     }
 
     /** Adds a track, and returns its number. */
@@ -139,7 +183,7 @@ public final class TrackEdits {
             throw badInput("the new track", "it has no mask");
         }
         int id = free();
-        put(id, masks, Corrections.OBJECT, Map.of());
+        put(id, masks, Corrections.OBJECT, Map.of(), drawn.size() == 1);
         return id;
     }
 
@@ -147,22 +191,46 @@ public final class TrackEdits {
     public int takeOut(int from, Map<Integer, Rle> drawn) {
         NavigableMap<Integer, Rle> masks = masks(from);
         int id = add(drawn);
-        drawn.forEach((frame, object) -> masks.computeIfPresent(frame, (key, mask) -> {
-            Rle rest = mask.without(object);
-            return rest.area() < SLIVER * mask.area() ? null : rest;
-        }));
-        reshape(from, masks);
+        masks.keySet().retainAll(drawn.keySet());
+        drawn.forEach((frame, object) -> masks.computeIfPresent(frame, (key, mask) -> rest(mask, List.of(object))));
+        mend(from, masks);
         return id;
     }
 
-    /** Says that no object is missing in some frames. The tracks that are seen there are accepted, so that they outlast another labelling. */
+    private static Rle rest(Rle mask, List<Rle> taken) {
+        Rle rest = mask.without(taken);
+        return rest.area() < SLIVER * mask.area() ? Rle.empty(mask.width(), mask.height()) : rest;
+    }
+
+    /**
+     * Says that no object is missing in some frames. The masks that are seen there outlast another labelling. A range accepts their whole
+     * tracks, except those of a trained model that go on beyond it.
+     */
     public void markComplete(FrameRange frames) {
         complete = FrameRanges.with(complete, List.of(frames));
+        boolean single = frames.size() == 1;
+        List<Rle> drawn = at(frames.first()).stream()
+                .filter(this::isOwn)
+                .map(Seen::pixels)
+                .toList();
         for (Track track : List.copyOf(tracks.values())) {
-            boolean seen =
-                    TrackMask.before(track.masks(), frames.first()) < TrackMask.before(track.masks(), frames.end());
-            if (seen && !checked.containsKey(track.id())) {
-                accept(track.id());
+            int id = track.id();
+            NavigableMap<Integer, Rle> seen = Pieces.byFrame(track.masks()
+                    .subList(
+                            TrackMask.before(track.masks(), frames.first()),
+                            TrackMask.before(track.masks(), frames.end())));
+            if (single) {
+                // What lies under a person's masks is no further object.
+                seen.replaceAll((frame, mask) -> drawn.contains(mask) ? mask : rest(mask, drawn));
+            }
+            if (visible(seen).isEmpty() || isMarkedOnly(id)) {
+                continue;
+            }
+            if (single || (seen.size() < track.masks().size() && (learned || checked.containsKey(id)))) {
+                vouch(id, category(id), seen);
+            } else {
+                CheckedTrack whole = CheckedTrack.of(id, masks(id), category(id), layers(id));
+                store(whole.track(), whole.category(), whole.layers(), /* open= */ false);
             }
         }
     }
@@ -178,9 +246,7 @@ public final class TrackEdits {
     /** The track that has a mask now. That of the expected number only needs to hold most of it, since others may hide a part. */
     public Optional<Integer> showing(TrackMask seen, int expected) {
         Map<Integer, Rle> present = new TreeMap<>();
-        new MasksByFrame<>(List.copyOf(tracks.values()), Track::masks)
-                .at(seen.frame())
-                .forEach(one -> present.put(one.track().id(), one.mask().mask()));
+        at(seen.frame()).forEach(one -> present.put(one.track().id(), one.mask().mask()));
         return present.containsKey(expected) && seen.mask().liesMostlyIn(present.get(expected))
                 ? Optional.of(expected)
                 : present.entrySet().stream()
@@ -223,11 +289,66 @@ public final class TrackEdits {
     }
 
     private void put(int id, NavigableMap<Integer, Rle> masks, String category, Map<Integer, Integer> layers) {
+        put(id, masks, category, layers, /* open= */ false);
+    }
+
+    private void put(
+            int id, NavigableMap<Integer, Rle> masks, String category, Map<Integer, Integer> layers, boolean open) {
         Map<Integer, Integer> own = new HashMap<>(layers);
         own.keySet().retainAll(masks.keySet());
-        CheckedTrack now = CheckedTrack.of(id, masks, category, own);
-        checked.put(id, now);
-        tracks.put(id, now.named());
+        List<TrackMask> all = masks.entrySet().stream()
+                .map(mask -> new TrackMask(mask.getKey(), mask.getValue(), scores.getOrDefault(mask.getValue(), 1.0)))
+                .toList();
+        store(new Track(id, 1, all), category, own, open);
+    }
+
+    /** Makes some masks of a track a person's, and leaves the others as they are. */
+    private void vouch(int id, String category, Map<Integer, Rle> sure) {
+        Map<Integer, TrackMask> masks = new TreeMap<>();
+        track(id)
+                .masks()
+                .forEach(mask -> masks.put(mask.frame(), checked.containsKey(id) ? mask : OpenTracks.found(mask)));
+        sure.forEach((frame, mask) -> masks.put(frame, new TrackMask(frame, mask, 1)));
+        store(
+                new Track(id, 1, List.copyOf(masks.values())),
+                category,
+                layers(id),
+                !checked.containsKey(id) || isOpen(id));
+    }
+
+    private void store(Track track, String category, Map<Integer, Integer> layers, boolean open) {
+        labelling = open && labelling.isEmpty() ? Corrections.labelling(found) : labelling;
+        CheckedTrack now = new CheckedTrack(track, category, layers, open ? labelling : "");
+        checked.put(track.id(), now);
+        tracks.put(track.id(), now.named());
+    }
+
+    private boolean isOpen(int id) {
+        return Optional.ofNullable(checked.get(id)).map(CheckedTrack::staysOpen).orElse(learned);
+    }
+
+    private boolean isOwn(Seen<Track> seen) {
+        return checked.containsKey(seen.track().id()) && seen.mask().score() == 1;
+    }
+
+    /** Whether a track has only masks that a person marked, of an object that the labelling has not found. */
+    private boolean isMarkedOnly(int id) {
+        return checked.containsKey(id)
+                && isOpen(id)
+                && track(id).masks().stream().allMatch(mask -> mask.score() == 1)
+                && new NearbyTracks<>(found, Track::masks)
+                        .of(track(id).masks()).stream()
+                                .noneMatch(
+                                        near -> near.sampled().isSame(track(id).masks()));
+    }
+
+    private List<Seen<Track>> at(int frame) {
+        return new MasksByFrame<>(List.copyOf(tracks.values()), Track::masks).at(frame);
+    }
+
+    /** That which a person gave, or else that which the track shows. */
+    private String category(int id) {
+        return Optional.ofNullable(checked.get(id)).map(CheckedTrack::category).orElseGet(track(id)::className);
     }
 
     private int free() {
@@ -239,7 +360,14 @@ public final class TrackEdits {
     }
 
     private NavigableMap<Integer, Rle> masks(int id) {
-        return Pieces.byFrame(track(id).masks());
+        NavigableMap<Integer, Rle> masks = new TreeMap<>();
+        for (TrackMask mask : track(id).masks()) {
+            masks.put(mask.frame(), mask.mask());
+            if (checked.containsKey(id) ? mask.score() < 1 : learned) {
+                scores.put(mask.mask(), OpenTracks.found(mask).score());
+            }
+        }
+        return masks;
     }
 
     private Map<Integer, Integer> layers(int id) {

@@ -327,7 +327,7 @@ class CvatImportTest {
     }
 
     private static Corrections edited(Consumer<TrackEdits> edit) {
-        TrackEdits edits = new TrackEdits(VIDEO.tracks(), Corrections.NONE, List.of());
+        TrackEdits edits = new TrackEdits(VIDEO.tracks(), Corrections.NONE, List.of(), false);
         edit.accept(edits);
         return edits.corrections();
     }

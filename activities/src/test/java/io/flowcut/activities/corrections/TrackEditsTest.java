@@ -35,7 +35,7 @@ class TrackEditsTest {
     }
 
     private static Corrections edit(List<Track> found, Corrections earlier, Consumer<TrackEdits> edit) {
-        TrackEdits edits = new TrackEdits(found, earlier, List.of());
+        TrackEdits edits = new TrackEdits(found, earlier, List.of(), false);
         edit.accept(edits);
         return edits.corrections();
     }
@@ -134,7 +134,7 @@ class TrackEditsTest {
     void anObjectThatIsTakenOutLeavesNoSliverAndIsKnownByItsMasksAfterwards() {
         List<Track> found = List.of(track(1, 0, 0, 3));
         Map<Integer, Rle> drawn = Map.of(0, square(5), 1, square(1));
-        TrackEdits edits = new TrackEdits(found, Corrections.NONE, List.of());
+        TrackEdits edits = new TrackEdits(found, Corrections.NONE, List.of(), false);
         assertThat(edits.withExactly(drawn)).isEmpty();
         assertThat(edits.takeOut(1, drawn)).isEqualTo(2);
         assertThat(edits.corrections().apply(found).get(0).masks())
@@ -243,7 +243,7 @@ class TrackEditsTest {
 
     @Test
     void whatCannotBeDoneNamesTheTrack() {
-        TrackEdits edits = new TrackEdits(List.of(track(1, 0, 2, 5)), Corrections.NONE, List.of());
+        TrackEdits edits = new TrackEdits(List.of(track(1, 0, 2, 5)), Corrections.NONE, List.of(), false);
         assertThatThrownBy(() -> edits.accept(7)).hasMessage("track 7: there is none");
         assertThatThrownBy(() -> edits.split(1, 2)).hasMessageContaining("track 1: it is not seen on both sides");
         assertThatThrownBy(() -> edits.cut(1, 0, 2)).hasMessage("track 1: it has no mask in these frames");

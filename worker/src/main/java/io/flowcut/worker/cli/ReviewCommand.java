@@ -1,7 +1,10 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
@@ -18,17 +21,23 @@ import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.review.Learner;
 import io.flowcut.worker.review.PublicUrl;
 import io.flowcut.worker.review.ReviewServer;
+import io.flowcut.worker.run.JobOutput;
+import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.worker.run.StopSignal;
+import io.flowcut.worker.service.EmbeddedService;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,7 +51,7 @@ import picocli.CommandLine.Parameters;
             "",
             "With --serve it prints the address of a page on which you accept, delete, name, join, split and"
                     + " redraw tracks. Edits are saved at once, and are kept when the videos are labelled again. Ctrl-C ends"
-                    + " it.",
+                    + " it. With videos and --out it starts without tracks: mark a few objects, and press Learn.",
             "",
             "Without --serve it says which tracks are doubtful, in which frames and why, and writes a zip for each of their videos, as"
                     + " export does. It holds all tracks of the video; the doubtful ones have the label \""
@@ -55,15 +64,18 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  flowcut review out/clip --serve",
+            "  flowcut review videos/ --out out --serve",
             "  flowcut review out/clip --worst 5 --out review"
         })
 final class ReviewCommand extends BaseCommand {
     private static final int HIGHEST_PORT = 65_535;
 
     @Parameters(
+            arity = "1..*",
             paramLabel = "DIR",
-            description = "A folder that flowcut label wrote; with --serve also s3://bucket/prefix.")
-    private String labels;
+            description =
+                    "A folder that flowcut label wrote; with --serve also s3://bucket/prefix. With --serve and --out: videos.")
+    private List<String> inputs;
 
     @Option(names = "--serve", description = "Serve the page for the browser.")
     private boolean serve;
@@ -93,23 +105,36 @@ final class ReviewCommand extends BaseCommand {
     @Option(
             names = {"-o", "--out"},
             paramLabel = "DIR",
-            description = "Without --serve: folder for the zips; default: ${DEFAULT-VALUE}.")
-    private Path out = Path.of("review");
+            description =
+                    "With --serve: the output folder for the videos. Otherwise: folder for the zips; default: ${DEFAULT-VALUE}.")
+    private String out = "review";
 
     @Mixin
     private ConfigOptions config;
 
     @Override
     public Integer call() throws InterruptedException {
-        for (String option : serve ? List.of("--worst", "--out") : List.of("--port", "--host", "--public-url")) {
+        for (String option : serve ? List.of("--worst") : List.of("--port", "--host", "--public-url")) {
             if (isGiven(option)) {
                 throw misused(option + (serve ? " has no meaning with --serve" : " needs --serve"));
             }
         }
-        return serve ? serve() : writeForCvat();
+        boolean videos = serve && isGiven("--out");
+        if (!videos && inputs.size() > 1) {
+            throw misused("one output folder is reviewed at a time; videos need --out and --serve");
+        }
+        if (videos
+                && Location.of(inputs.get(0))
+                        .resolve(OutputNames.SUMMARY)
+                        .path()
+                        .filter(Files::exists)
+                        .isPresent()) {
+            throw misused("--out has no meaning with --serve and an output folder");
+        }
+        return serve ? serve(videos ? out : inputs.get(0)) : writeForCvat(inputs.get(0));
     }
 
-    private int serve() throws InterruptedException {
+    private int serve(String labels) throws InterruptedException {
         if (port < 0 || port > HIGHEST_PORT) {
             throw misused("--port: " + port + " is not a port");
         }
@@ -118,8 +143,15 @@ final class ReviewCommand extends BaseCommand {
             throw misused("--public-url needs the --port that the proxy forwards to");
         }
         FlowCutConfig settings = config.load(environment());
+        Supplier<FlowCutConfig> learning =
+                () -> config.load(environment(), List.of("prompts.learn=true", "prompts.path="));
+        int opened = isGiven("--out") ? openVideos(learning.get()) : ExitCode.DONE;
+        if (opened != ExitCode.DONE) {
+            return opened;
+        }
         Optional<Estimate> estimate;
-        try (ReviewServer server = ReviewServer.start(settings, labels, host, port, proxy)) {
+        try (ReviewServer server = ReviewServer.start(
+                settings, labels, host, port, proxy, new Learner.Setup(learning, program().pipeline))) {
             StopSignal stop = Signals.install(
                     terminal().err(),
                     "stopping; the labels and the report get the last edits (a second signal stops at once)");
@@ -148,7 +180,28 @@ final class ReviewCommand extends BaseCommand {
         return ExitCode.DONE;
     }
 
-    private int writeForCvat() throws InterruptedException {
+    /** Writes an output without tracks: a labelling to learn from has only the frames that were given. */
+    private int openVideos(FlowCutConfig settings) {
+        JobOutput output = JobOutput.of(out);
+        try (AnyFiles files = new AnyFiles(settings.storage().options(""))) {
+            if (files.stat(output.place().resolve(OutputNames.ANNOTATIONS)).isPresent()) {
+                note(out + " has labels already, so the review goes on with its videos");
+                return ExitCode.DONE;
+            }
+        }
+        return run(
+                new LabelJob(inputs, output.name()),
+                settings,
+                out,
+                EmbeddedService::new,
+                new OutputOptions(),
+                labelled -> {
+                    labelled.summary().failures().forEach(failure -> note("skipped " + failure.message()));
+                    return ExitCode.DONE;
+                });
+    }
+
+    private int writeForCvat(String labels) throws InterruptedException {
         if (worst < 1) {
             throw misused("--worst: " + worst + " is not a number of tracks");
         }
@@ -166,11 +219,12 @@ final class ReviewCommand extends BaseCommand {
         Map<LabelledVideo, List<Doubt>> byVideo = new LinkedHashMap<>();
         doubts.forEach(doubt -> byVideo.computeIfAbsent(doubt.video(), video -> new ArrayList<>())
                 .add(doubt));
-        OutputFolder folder = OutputFolder.of(out.toAbsolutePath().normalize());
+        Path zips = SpelledPath.onDisk(Path.of(out));
+        OutputFolder folder = OutputFolder.of(zips.toAbsolutePath().normalize());
         byVideo.forEach((video, found) -> {
             String file = video.name().replace('/', '_') + ".zip";
             CvatExport.writeForReview(dataset, video, found, folder, file);
-            text.println("-> " + out.resolve(file));
+            text.println("-> " + zips.resolve(file));
         });
         if (doubts.isEmpty()) {
             text.println("no doubtful tracks");

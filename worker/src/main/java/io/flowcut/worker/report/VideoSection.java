@@ -64,6 +64,8 @@ public final class VideoSection {
                 .filter(track -> VideoTracks.isGiven(info, track))
                 .forEach(track -> classes.put(track.id(), givenClass(track)));
         corrections.tracks().forEach(checked -> classes.put(checked.track().id(), checked.category()));
+        // An open track may have gone into another one, and left its number to a found one.
+        tracks.stream().filter(track -> track.score() < 1).forEach(track -> classes.remove(track.id()));
         overlays = new MasksByFrame<>(tracks, Track::masks);
         FrameSize size = new FrameSize(info.width(), info.height()).within(side);
         width = size.width();

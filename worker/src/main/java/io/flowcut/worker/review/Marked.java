@@ -11,6 +11,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -154,12 +155,15 @@ record Marked(
         if (made.isPresent()) {
             return made.get();
         }
-        Optional<Integer> target = target(edits);
-        if (kind == Kind.MEND && target.isPresent()) {
-            edits.mend(target.get(), masks);
-            return target.get();
+        Optional<Integer> target = kind == Kind.ADD && end - first == 1
+                ? edits.markedAgain(frame, Objects.requireNonNull(masks.get(frame)))
+                : target(edits);
+        int id = target.orElseGet(() -> edits.add(masks));
+        if (target.isPresent() && kind == Kind.TAKE) {
+            id = edits.takeOut(id, masks);
+        } else if (target.isPresent()) {
+            edits.mend(id, masks);
         }
-        int id = target.map(from -> edits.takeOut(from, masks)).orElseGet(() -> edits.add(masks));
         if (!name.isEmpty()) {
             edits.name(id, name);
         }

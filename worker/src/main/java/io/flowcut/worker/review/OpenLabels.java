@@ -15,6 +15,7 @@ import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.worker.run.ComparedTracks;
 import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
@@ -178,7 +179,7 @@ final class OpenLabels {
             video = result(reading.unread().iterator().next());
             checked = reading.of(video.info());
         }
-        VideoCard card = VideoCard.of(read(video, checked), reading.compared());
+        VideoCard card = VideoCard.of(read(reading, video, checked), reading.compared());
         synchronized (this) {
             if (reading.unread().remove(card.id())) {
                 reading.cards().put(card.id(), new Versioned(card, ++version));
@@ -209,7 +210,7 @@ final class OpenLabels {
 
     synchronized OpenVideo video(String id) {
         VideoResult video = result(id);
-        return open.get(id, key -> read(video, loaded.of(video.info())));
+        return open.get(id, key -> read(loaded, video, loaded.of(video.info())));
     }
 
     synchronized Optional<LabelledFrames> labelled(String id) {
@@ -236,9 +237,12 @@ final class OpenLabels {
                 .orElseThrow(() -> FlowCutException.badInput(id, "the labels have no such video"));
     }
 
-    private OpenVideo read(VideoResult video, Checked checked) {
+    private OpenVideo read(Loaded reading, VideoResult video, Checked checked) {
         List<Track> found = VideoTracks.read(storage.artifacts(), video).tracks();
-        return OpenVideo.of(video, found, checked, storage.artifacts());
+        boolean learned = Provenance.of(
+                        reading.start().summary().path("labelledBy").asText())
+                .has(Provenance.Source.TRAINED_MODEL);
+        return OpenVideo.of(video, found, learned, checked, storage.artifacts());
     }
 
     /**
@@ -263,7 +267,11 @@ final class OpenLabels {
                         .computeIfPresent(
                                 id,
                                 (key, before) -> OpenVideo.of(
-                                        video, before.found(), loaded.of(video.info()), storage.artifacts()));
+                                        video,
+                                        before.found(),
+                                        before.learned(),
+                                        loaded.of(video.info()),
+                                        storage.artifacts()));
                 note(video(id));
             }
         });

@@ -18,19 +18,22 @@ import java.util.List;
  *
  * @param found its tracks before any correction
  * @param tracks its labels
+ * @param learned whether a trained model found them
  * @param revision changes whenever the labels or their corrections do, and comes back with them
  */
 record OpenVideo(
         VideoResult result,
         List<Track> found,
+        boolean learned,
         OpenLabels.Checked checked,
         List<Track> tracks,
         String revision,
         VideoSection section,
         List<Suspects.Suspect> suspects) {
 
-    static OpenVideo of(VideoResult result, List<Track> found, OpenLabels.Checked checked, ArtifactStore store) {
-        Corrections corrections = checked.corrections();
+    static OpenVideo of(
+            VideoResult result, List<Track> found, boolean learned, OpenLabels.Checked checked, ArtifactStore store) {
+        Corrections corrections = checked.corrections().on(found);
         List<Track> tracks = corrections.apply(found);
         String revision = new Sha256()
                 .text(result.tracks().sha256())
@@ -41,6 +44,7 @@ record OpenVideo(
         return new OpenVideo(
                 result,
                 found,
+                learned,
                 checked,
                 tracks,
                 revision,
@@ -54,7 +58,7 @@ record OpenVideo(
 
     /** Begins to edit it from other corrections. */
     TrackEdits edits(OpenLabels.Checked from) {
-        return new TrackEdits(found, from.corrections(), from.complete());
+        return new TrackEdits(found, from.corrections(), from.complete(), learned);
     }
 
     VideoInfo info() {

@@ -13,12 +13,15 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.ModelsConfig;
 import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.worker.run.FolderInUse;
 import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.error.FlowCutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -26,6 +29,8 @@ import java.util.stream.Stream;
 final class Review implements AutoCloseable {
     /** Examples that tracks are compared with at most. */
     private static final int EXAMPLES = 32;
+
+    private static final Duration RETRY = Duration.ofMillis(300);
 
     private final IdleTimer requests = new IdleTimer();
     private final IdleTimer edits = new IdleTimer();
@@ -40,6 +45,7 @@ final class Review implements AutoCloseable {
     private final ClickTool clicks;
     private final Propagations propagations;
     private final Sampler sampler;
+    private final Learner learner;
 
     record Since(long since) {}
 
@@ -62,6 +68,9 @@ final class Review implements AutoCloseable {
     /** @param step the number by which it is undone */
     record Queued(String id, long step) {}
 
+    /** @param start false cancels */
+    record Learn(boolean start) {}
+
     record Nothing() {}
 
     record Sampled(Optional<Sampler.Shown> sample) {}
@@ -74,6 +83,7 @@ final class Review implements AutoCloseable {
             String name,
             OpenLabels.Changes changes,
             List<QueuedObject.Status> queue,
+            Learner.Status learning,
             boolean pending,
             List<String> problems,
             double minSimilarity,
@@ -83,7 +93,7 @@ final class Review implements AutoCloseable {
     record Mask(String id, int[] runs, boolean rough) {}
 
     /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
-    Review(FlowCutConfig config, String out, Storage storage) {
+    Review(FlowCutConfig config, String out, Storage storage, Learner.Setup learning) {
         CorrectedOutput output = new CorrectedOutput(config, out, storage);
         labels = new OpenLabels(output, storage);
         minSimilarity = config.pipeline().classes().minSimilarity();
@@ -105,6 +115,7 @@ final class Review implements AutoCloseable {
                 sessions,
                 clicking,
                 requests);
+        learner = new Learner(learning, out, labels, publisher, requests);
         reader = new BackgroundTask("tracks", "the tracks cannot be read", this::readAll);
         reader.start();
     }
@@ -120,7 +131,9 @@ final class Review implements AutoCloseable {
         try {
             publisher.refresh();
         } catch (FlowCutException e) {
-            problems.add("the folder has changed and cannot be read at the moment: " + e.getMessage());
+            if (!learner.isRunning()) {
+                problems.add("the folder has changed and cannot be read at the moment: " + e.getMessage());
+            }
         }
         return state(request.since(), 0, problems);
     }
@@ -135,6 +148,7 @@ final class Review implements AutoCloseable {
                     labels.start().name(),
                     labels.after(since),
                     propagations.statuses(),
+                    learner.status(),
                     publisher.isPending(),
                     all,
                     minSimilarity,
@@ -188,11 +202,11 @@ final class Review implements AutoCloseable {
     }
 
     State save(Save request) {
-        return state(request.since(), urgently(() -> propagations.apply(request.edit())), List.of());
+        return state(request.since(), editing(() -> propagations.apply(request.edit())), List.of());
     }
 
     State undo(Undo request) {
-        return state(request.since(), urgently(() -> propagations.undo(request.step())), List.of());
+        return state(request.since(), editing(() -> propagations.undo(request.step())), List.of());
     }
 
     Mask mask(Ask request) {
@@ -205,12 +219,24 @@ final class Review implements AutoCloseable {
     Queued propagate(Marked.Request request) {
         OpenVideo video = labels.video(request.video());
         ClickTool.Answer answer = clicks.find(request.answer(), video.info());
-        QueuedObject queued = propagations.add(Marked.of(request, video, answer.frame(), labels.classes()), answer);
+        QueuedObject queued =
+                editing(() -> propagations.add(Marked.of(request, video, answer.frame(), labels.classes()), answer));
         return new Queued(queued.id, queued.step);
     }
 
     Nothing stop(Stop request) {
         propagations.stop(request.id(), request.keep());
+        return new Nothing();
+    }
+
+    Nothing learn(Learn request) {
+        if (!request.start()) {
+            learner.cancel();
+        } else if (unfinished() > 0) {
+            throw new Conflict("Marked objects wait in the queue. Learn once they are saved, or cancel them.");
+        } else {
+            learner.start();
+        }
         return new Nothing();
     }
 
@@ -244,6 +270,21 @@ final class Review implements AutoCloseable {
         return requests.during(() -> edits.during(work));
     }
 
+    /** Waits while the model's labels are being put in place, which takes the folder's lock. */
+    private <T> T editing(Supplier<T> edit) {
+        while (true) {
+            boolean learning = learner.isRunning();
+            try {
+                return urgently(edit);
+            } catch (FolderInUse e) {
+                if (!learning) {
+                    throw e;
+                }
+                LockSupport.parkNanos(RETRY.toNanos());
+            }
+        }
+    }
+
     /** Writes the edits that the labels still lack. */
     @Override
     public void close() {
@@ -251,6 +292,7 @@ final class Review implements AutoCloseable {
                 frames;
                 clicks;
                 publisher) {
+            learner.close();
             reader.close();
             propagations.close();
             similarity.close();

@@ -50,7 +50,12 @@ public final class ReviewServer implements AutoCloseable {
      * @throws FlowCutException of type Config when it cannot listen there, of type BadInput when the folder cannot be reviewed
      */
     public static ReviewServer start(
-            FlowCutConfig config, String out, String host, int port, Optional<PublicUrl> proxy) {
+            FlowCutConfig config,
+            String out,
+            String host,
+            int port,
+            Optional<PublicUrl> proxy,
+            Learner.Setup learning) {
         // They load while the labels are read.
         NativeLibraries.begin();
         Server server = new Server(new QueuedThreadPool(THREADS, 4));
@@ -66,7 +71,7 @@ public final class ReviewServer implements AutoCloseable {
             connector.setHost(listened.getHostAddress());
             connector.setPort(port);
             connector.open();
-            review = new Review(config, out, storage);
+            review = new Review(config, out, storage, learning);
             Guard guard = new Guard(host, proxy);
             server.setHandler(new GracefulHandler(new Routes(guard, review)));
             server.start();

@@ -82,6 +82,7 @@ final class Routes extends Handler.Abstract {
                 route("POST api/mask", Review.Ask.class, review::mask),
                 route("POST api/propagate", Marked.Request.class, review::propagate),
                 route("POST api/stop", Review.Stop.class, review::stop),
+                route("POST api/learn", Review.Learn.class, review::learn),
                 route("POST api/draw", Review.Nothing.class, review::draw),
                 route("POST api/judge", Sampler.Verdict.class, review::judge));
     }

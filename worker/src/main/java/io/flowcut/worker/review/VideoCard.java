@@ -23,12 +23,14 @@ import java.util.stream.Stream;
  *
  * @param revision as {@link OpenVideo} has it
  * @param complete the share of its labelled frames that a person marked as complete
+ * @param unsure none unless a trained model found the tracks
  */
 record VideoCard(
         String id,
         String revision,
         List<TrackCard> tracks,
         float complete,
+        List<UnsureFrames.Frame> unsure,
         @JsonIgnore VideoInfo info) {
     /** Hexadecimal digits of a look. */
     private static final int DIGITS = 20;
@@ -116,8 +118,15 @@ record VideoCard(
         int complete = video.checked().complete().stream()
                 .mapToInt(range -> frames.before(range.end()) - frames.before(range.first()))
                 .sum();
+        List<UnsureFrames.Frame> unsure = video.learned()
+                ? UnsureFrames.of(
+                        frames,
+                        video.result().shots(),
+                        video.tracks(),
+                        video.checked().complete())
+                : List.of();
         return new VideoCard(
-                whole.name(), video.revision(), List.copyOf(cards), (float) complete / frames.count(), info);
+                whole.name(), video.revision(), List.copyOf(cards), (float) complete / frames.count(), unsure, info);
     }
 
     private static String look(VideoInfo video, List<TrackMask> views) {

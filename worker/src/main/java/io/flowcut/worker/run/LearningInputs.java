@@ -95,7 +95,7 @@ public final class LearningInputs {
         Location given = output.resolve(OutputNames.GIVEN);
         files.deleteAll(given.resolve(OutputNames.CHECKED));
         source.filter(folder -> !folder.equals(output)).ifPresent(folder -> {
-            checked(folder).forEach(name -> copy(folder, given, name));
+            CheckedTracks.copyTaught(files, folder, given);
             if (others.size()
                     > extra.stream()
                             .filter(video -> others.containsKey(video.uri()))
@@ -103,7 +103,7 @@ public final class LearningInputs {
                 checked(folder).forEach(name -> adopt(folder, name));
             }
         });
-        checked(output).forEach(name -> copy(output, given, name));
+        CheckedTracks.copyTaught(files, output, given);
         LabelRequest first = new LabelRequest(
                 asked.inputs(), given.uri(), Map.of(), asked.name().map(name -> name + "-given"), /* replace= */ true);
         return new Found(

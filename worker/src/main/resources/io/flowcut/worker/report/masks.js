@@ -51,18 +51,21 @@ export function placeOf(runs, { width, height }) {
 }
 
 /**
- * The area of a mask if it has a pixel, and otherwise 0.
+ * The area of a mask, and how far it is from a pixel.
  * @param {number[]} runs
- * @param {number} pixel
+ * @param {number} width of the frame
+ * @param {number} x
+ * @param {number} y
  */
-export function areaAt(runs, pixel) {
+export function measure(runs, width, x, y) {
   let area = 0;
-  let has = false;
+  let distance = Infinity;
   forRuns(runs, (first, end) => {
     area += end - first;
-    has ||= first <= pixel && pixel < end;
+    const row = Math.floor(first / width);
+    distance = Math.min(distance, Math.hypot(x - clamp(x, first - row * width, end - 1 - row * width), y - row));
   });
-  return has ? area : 0;
+  return { area, distance };
 }
 
 /**

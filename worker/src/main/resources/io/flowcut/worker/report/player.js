@@ -1,6 +1,6 @@
 // Plays one video with its masks, in the report and in a review. A page has one player.
 import { clamp, find } from "./dom.js";
-import { Overlay, areaAt, colour, placeOf } from "./masks.js";
+import { Overlay, colour, measure, placeOf } from "./masks.js";
 import { Names } from "./names.js";
 import { Timeline } from "./timeline.js";
 import { Zoom, between } from "./zoom.js";
@@ -87,6 +87,9 @@ const CROWD_OF_ONE_CLASS = 3;
 
 /** Pixels that the mouse may move during a click. */
 const SLACK = 5;
+
+/** Pixels of the page by which a click may miss a mask. */
+const REACH = 10;
 
 /**
  * What is special about a video, in words.
@@ -218,8 +221,12 @@ export class Player {
     return this.#source?.frames.indices[this.#at] ?? 0;
   }
 
-  /** Whether the image of the present frame is there yet. */
+  /** Whether the image of the present frame is there yet. Its masks may still be those before an edit. */
   get isCurrent() {
+    return this.#shown?.video.id === this.#source?.video.id && this.#shown?.frame.index === this.frame;
+  }
+
+  get #isLoaded() {
     return this.#shown?.video === this.#source?.video && this.#shown?.frame.index === this.frame;
   }
 
@@ -256,18 +263,19 @@ export class Player {
   }
 
   /**
-   * The smallest track at a place of the frame.
+   * The smallest track at a place of the frame, or else the nearest one just beside it.
    * @param {number} x share of the width
    * @param {number} y share of the height
    */
   trackAt(x, y) {
     if (!this.#shown) return undefined;
     const { video, frame } = this.#shown;
-    const pixel = Math.floor(y * video.height) * video.width + Math.floor(x * video.width);
+    const [column, row] = [Math.floor(x * video.width), Math.floor(y * video.height)];
+    const reach = (REACH * video.width) / this.canvas.clientWidth / this.#zoom.scale;
     return frame.masks
-      .map(([track, runs]) => ({ track: video.tracks[track], area: areaAt(runs, pixel) }))
-      .filter(({ area }) => area)
-      .sort((a, b) => a.area - b.area)[0]?.track;
+      .map(([track, runs]) => ({ track: video.tracks[track], ...measure(runs, video.width, column, row) }))
+      .filter(({ distance }) => distance <= reach)
+      .sort((a, b) => a.distance - b.distance || a.area - b.area)[0]?.track;
   }
 
   /**
@@ -377,9 +385,9 @@ export class Player {
   async #load() {
     if (this.#loading) return;
     this.#loading = true;
-    this.canvas.classList.add("loading");
+    this.canvas.classList.toggle("loading", !this.isCurrent);
     try {
-      while (this.#source && !this.isCurrent) {
+      while (this.#source && !this.#isLoaded) {
         const source = this.#source;
         const frame = await source.frames.load(this.frame);
         if (frame) {
@@ -435,12 +443,12 @@ export class Player {
     if (!this.#shown || !pen) return;
     const { video, frame, image } = this.#shown;
     const [canvas, zoom, overlay] = [this.canvas, this.#zoom, this.#overlay];
-    if (this.#focusing && this.isCurrent) {
+    if (this.#focusing && this.#isLoaded) {
       const place = this.#selectedPlace();
       if (place) zoom.focus(place);
       this.#focusing = false;
     }
-    canvas.style.setProperty("--ratio", String(video.width / video.height));
+    canvas.parentElement?.style.setProperty("--ratio", String(video.width / video.height));
     const density = Math.min(devicePixelRatio, 1.5);
     const width = Math.max(1, Math.round(canvas.clientWidth * density));
     const height = Math.max(1, Math.round((width * video.height) / video.width));

@@ -29,7 +29,7 @@ import { store } from "./store.js";
  */
 
 const NO_MODEL = 501;
-const LAST_FRAME = 2 ** 31 - 1;
+export const LAST_FRAME = 2 ** 31 - 1;
 
 /** @param {Prompt} prompt */
 const isEmpty = ({ clicks, box }) => !clicks.length && !box.length;

@@ -4,6 +4,7 @@ import { Player } from "../report/player.js";
 import { get, report, tell } from "./api.js";
 import { ClickTool } from "./clicks.js";
 import { button, caption, setOptions, videoOptions } from "./controls.js";
+import { Marking } from "./marking.js";
 import { Sample } from "./sample.js";
 import { isOpen, keyOf, store } from "./store.js";
 
@@ -24,6 +25,7 @@ export class Editor {
   #player = new Player(find("#player"));
   #videos = find("#videos", HTMLSelectElement);
   #clicks = new ClickTool(this.#player, () => this.#changed());
+  #marking = new Marking(this.#player, () => this.#changed());
   #sample = new Sample(
     this.#player,
     (video, frame, selected) => this.#open(video, frame, selected),
@@ -56,7 +58,8 @@ export class Editor {
       split: button("#split", () => this.#split()),
       cut: button("#cut", () => this.#cut()),
       swap: button("#swap", () => this.#swap()),
-      complete: button("#complete", () => this.#complete()),
+      complete: button("#complete", () => this.#complete(this.#toComplete())),
+      all: button("#frame-complete", () => this.#complete(this.#toComplete(this.#thisFrame))),
       mend: button("#mend", () => this.#clicks.begin(this.#videos.value, "MEND", this.targets()[0])),
       take: button("#take", () => this.#clicks.begin(this.#videos.value, "TAKE", this.targets()[0])),
       focus: button("#focus", () => player.focusSelected()),
@@ -66,7 +69,10 @@ export class Editor {
     button("#from", () => this.#mark({ first: player.frame }));
     button("#until", () => this.#mark({ end: player.frame + 1 }));
     this.#videos.onchange = () => this.open(this.#videos.value);
-    player.onFrame = () => this.#clicks.moved();
+    player.onFrame = () => {
+      this.#clicks.moved();
+      this.#showComplete();
+    };
     player.onStrip = (track, event) => this.#select(track, event.shiftKey);
     player.onName = (track, event) => {
       this.#select(track, event.shiftKey);
@@ -96,7 +102,24 @@ export class Editor {
   }
 
   get isAdding() {
-    return this.#clicks.isAdding;
+    return this.#clicks.isAdding || (this.#isMarking && !this.targets().length);
+  }
+
+  get #isMarking() {
+    return this.#marking.isOn && !this.isClicking && !find("#editor").hidden;
+  }
+
+  /** What a reload comes back to. */
+  get place() {
+    const { frame, range, selected } = this.#player;
+    return { video: this.video ?? "", frame, range, selected: [...selected], marking: this.#marking.isOn };
+  }
+
+  /** @param {{video: string} & Partial<Editor["place"]>} place */
+  async resume({ video, frame, range, selected, marking = false }) {
+    if (!(await this.open(video, frame, selected))) return;
+    this.#player.range = range;
+    this.#marking.turn(marking);
   }
 
   /** @returns {boolean} whether Undo was the player's */
@@ -110,7 +133,7 @@ export class Editor {
    * @returns {boolean} whether an object is being added, which gets this class
    */
   preset(name) {
-    if (this.isAdding) this.#clicks.preset(name);
+    if (this.isAdding) (this.#isMarking ? this.#marking : this.#clicks).preset(name);
     return this.isAdding;
   }
 
@@ -178,7 +201,7 @@ export class Editor {
   selectSaved({ video, kind, track, saved }) {
     const { selected } = this.#player;
     const others = [...selected].some((id) => kind !== "TAKE" || id !== track);
-    if (video !== this.video || kind === "MEND" || this.isClicking || others) return false;
+    if (video !== this.video || kind === "MEND" || this.isClicking || this.#isMarking || others) return false;
     this.#player.selected = new Set([saved]);
     this.#changed();
     return true;
@@ -217,7 +240,8 @@ export class Editor {
     if (event.key === "Escape" && player.range) {
       player.range = undefined;
       this.#changed();
-    } else if ((event.key === "ArrowUp" || event.key === "ArrowDown") && tracks.length && !this.isClicking) {
+    } else if (event.key === "Escape" && this.#isMarking) this.#marking.turn(false);
+    else if ((event.key === "ArrowUp" || event.key === "ArrowDown") && tracks.length && !this.isClicking) {
       const last = [...player.selected].at(-1);
       const at = tracks.findIndex((track) => track.id === last) + (event.key === "ArrowUp" ? -1 : 1);
       const track = tracks[clamp(at, 0, tracks.length - 1)];
@@ -321,6 +345,7 @@ export class Editor {
     const pointers = isActive
       ? missed.map((point, i) => ({ frame, place: { ...point, width: 0, height: 0 }, text: `missed ${i + 1}` }))
       : [
+          ...[...this.#marking.waiting].filter(({ video }) => video === this.video),
           ...queued.map(({ frame, place }) => ({ frame, place, text: "in the queue" })),
           ...(this.#suspect && !this.#clicks.isActive ? [{ ...this.#suspect, text: this.#suspect.why }] : []),
         ];
@@ -336,6 +361,8 @@ export class Editor {
   #point({ x, y }, other) {
     if (this.#sample.isActive) this.#sample.click({ x, y });
     else if (this.#clicks.isActive) this.#clicks.click({ x, y, on: !other });
+    else if (this.isAdding && !other && !this.#player.trackAt(x, y))
+      void this.#marking.add(this.#videos.value, [{ x, y }]);
     else this.#select(this.#player.trackAt(x, y), other);
   }
 
@@ -379,23 +406,37 @@ export class Editor {
     );
   }
 
-  /** The marked range or the whole video, and whether that is complete. */
-  #toComplete() {
+  get #thisFrame() {
+    return { first: this.#player.frame, end: this.#player.frame + 1 };
+  }
+
+  /**
+   * Some frames, or else the marked range or the whole video, and whether that is complete.
+   * @param {{first: number, end: number}} [frames]
+   */
+  #toComplete(frames) {
     const labelled = this.#video?.footage.labelled ?? { first: 0, end: 0 };
     // The range of a suspect is the very one that lacks an object.
-    const own = this.#player.range === this.#suspect?.missing ? undefined : this.#player.range;
+    const own = frames ?? (this.#player.range === this.#suspect?.missing ? undefined : this.#player.range);
     const range = own ?? labelled;
     const [first, end] = [Math.max(range.first, labelled.first), Math.min(range.end, labelled.end)];
     return { first, end, own, already: this.#video?.complete?.some((one) => one.first <= first && end <= one.end) };
   }
 
-  async #complete() {
-    const { first, end, own, already } = this.#toComplete();
-    const what = own ? `frames ${first + 1} to ${end}` : this.video;
+  #showComplete() {
+    const { complete, all } = this.#buttons;
+    const { own, already } = this.#toComplete();
+    caption(complete, `Mark the ${own ? "range" : "video"} as ${already ? "in" : ""}complete`);
+    all.ariaPressed = String(Boolean(this.#toComplete(this.#thisFrame).already));
+  }
+
+  /** @param {{first: number, end: number, own?: object, already?: boolean}} frames */
+  async #complete({ first, end, own, already }) {
+    const what = !own ? this.video : end - first === 1 ? `frame ${end}` : `frames ${first + 1} to ${end}`;
     const text = `Marked ${what} as ${already ? "in" : ""}complete`;
     const video = this.video ?? "";
     if (await store.edit({ kind: "complete", first, end, complete: !already }, [], text, video)) {
-      this.#player.range = undefined;
+      if (own === this.#player.range) this.#player.range = undefined;
       if (!already && store.waitingIn(video).length) tell(`${text}. Frames count once their queued objects are saved.`);
     }
     this.#changed();
@@ -416,14 +457,16 @@ export class Editor {
     if (suspect && !this.#player.selected.has(suspect.tracks[0]) && this.#player.range === suspect.missing)
       this.#player.range = undefined;
     const { range } = this.#player;
-    const { split, mend, take, cut, swap, focus, complete } = this.#buttons;
+    const { split, mend, take, cut, swap, focus } = this.#buttons;
     const selected = this.targets().length;
     split.disabled = mend.disabled = take.disabled = selected !== 1;
     cut.disabled = selected !== 1 || !range;
     swap.disabled = selected !== 2;
     focus.disabled = !selected;
-    const { own, already } = this.#toComplete();
-    caption(complete, `Mark the ${own ? "range" : "video"} as ${already ? "in" : ""}complete`);
+    this.#showComplete();
+    if (!this.#clicks.isActive) {
+      this.#player.onBox = this.#isMarking ? (box) => this.#marking.add(this.#videos.value, box) : undefined;
+    }
     this.#pointOut();
     find("#range").textContent = range ? `frames ${range.first + 1} to ${range.end}` : "";
     this.#player.redraw();

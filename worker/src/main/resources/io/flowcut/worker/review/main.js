@@ -4,6 +4,7 @@ import { tell } from "./api.js";
 import { button, caption, press } from "./controls.js";
 import { Editor } from "./editor.js";
 import { Gallery } from "./gallery.js";
+import { Learning } from "./learning.js";
 import { Offer, askName } from "./naming.js";
 import { Queue } from "./queue.js";
 import { isDone, outcome, store } from "./store.js";
@@ -20,6 +21,10 @@ const queue = new Queue((job) => {
   show(editor);
   void editor.openJob(job);
 });
+new Learning((video, frame) => {
+  show(editor);
+  void editor.resume({ video, frame, marking: true });
+});
 const help = find("#help", HTMLDialogElement);
 
 /** The keys 1 to 9, each with the class that the server gives it. */
@@ -34,11 +39,6 @@ const quick = [..."123456789"].map((key) => {
 const needTracks = [
   button("#accept", () => edit({ kind: "accept" }, view.targets(), "Accepted")),
   button("#delete", () => edit({ kind: "delete" }, view.targets(), "Deleted")),
-  button("#rename", async () => {
-    const tracks = view.targets();
-    const given = await askName(tracks.length);
-    if (given) await name(tracks, given);
-  }),
   button("#similar", () => gallery.sortBySimilarity()),
   button("#open", () => openTrack(gallery.targets()[0])),
   button("#accept-screen", () => {
@@ -48,6 +48,11 @@ const needTracks = [
     if (screen.length) gallery.goBeyond(screen[screen.length - 1]);
   }),
 ];
+const rename = button("#rename", async () => {
+  const tracks = view.targets();
+  const given = await askName(tracks.length);
+  if (given && (tracks.length || !editor.preset(given))) await name(tracks, given);
+});
 const join = button("#join", () => edit({ kind: "join" }, view.targets(), "Joined"));
 const undo = button("#undo", () => editor.takeBack() || (offer.close(), store.undo()));
 const redo = button("#redo", () => store.redo());
@@ -128,7 +133,7 @@ function show(wanted, sample = false) {
 function showSelection() {
   const tracks = view.targets();
   for (const one of needTracks) one.disabled = !tracks.length;
-  for (const chip of quick) chip.disabled = !tracks.length && !editor.isAdding;
+  for (const chip of [rename, ...quick]) chip.disabled = !tracks.length && !editor.isAdding;
   undo.disabled = !store.done.length && !store.saving && !editor.isClicking;
   redo.disabled = (!store.undone.length && !store.saving) || editor.isClicking;
   join.disabled = tracks.length < 2 || tracks.some((track) => track.video !== tracks[0].video);
@@ -199,5 +204,19 @@ store.addEventListener("saved", (event) => {
   const selected = view === editor && editor.selectSaved(job);
   tell(outcome(job) + (selected ? ". It is selected, and N names it." : ` of ${job.video}`));
 });
+addEventListener("pagehide", () =>
+  sessionStorage.setItem(location.pathname, view === editor ? JSON.stringify(editor.place) : ""),
+);
 show(gallery);
-void store.watch();
+void begin();
+
+/** Comes back to the place before a reload. Videos without tracks begin in the player, where objects are marked. */
+async function begin() {
+  await store.watch();
+  const before = sessionStorage.getItem(location.pathname);
+  if (!before) while (store.state?.changes.unread && !store.tracks.size) await new Promise((go) => setTimeout(go, 100));
+  const [video] = store.videos.keys();
+  if (!before && (store.tracks.size || !video)) return;
+  show(editor);
+  await editor.resume(before ? JSON.parse(before) : { video, marking: true });
+}

@@ -21,7 +21,7 @@ const MARGIN = 0.1;
 export function askName(tracks) {
   const dialog = find("#naming", HTMLDialogElement);
   const input = find("#class-name", HTMLInputElement);
-  find("#naming-title").textContent = `Class of ${counted(tracks, "track")}`;
+  find("#naming-title").textContent = `Class of ${tracks ? counted(tracks, "track") : "the next objects"}`;
   find("#class-names").replaceChildren(...(store.state?.changes.classes ?? []).map((name) => new Option(name)));
   input.value = "";
   dialog.showModal();

@@ -29,7 +29,7 @@ export class Queue {
     const jobs = [
       ...all.filter((job) => job.state !== "SAVED"),
       ...all
-        .filter((job) => job.state === "SAVED")
+        .filter((job) => job.state === "SAVED" && job.total > 1)
         .slice(-SAVED)
         .reverse(),
     ];

@@ -26,6 +26,7 @@ import { Refusal, get, post, report, tell } from "./api.js";
  * @property {string} revision
  * @property {Card[]} tracks
  * @property {number} complete the share of its frames that are marked as complete
+ * @property {{frame: number, doubt: number, breaks: number}[]} unsure as UnsureFrames.java has them
  *
  * @typedef {object} Job a marked object, as QueuedObject.java has it
  * @property {string} id
@@ -45,6 +46,7 @@ import { Refusal, get, post, report, tell } from "./api.js";
  * @property {string} name
  * @property {{version: number, whole: boolean, videos: Cards[], unread: number, classes: string[], keys: string[], compared: string}} changes
  * @property {Job[]} queue
+ * @property {{state: "IDLE" | "RUNNING" | "DONE" | "FAILED", text: string, done: number, total: number}} learning
  * @property {boolean} pending
  * @property {string[]} problems
  * @property {number} minSimilarity
@@ -68,8 +70,9 @@ export const taskOf = ({ kind, track }) =>
   ({ ADD: "New object", MEND: `Mend track ${track}`, TAKE: `Take out of track ${track}` })[kind];
 
 /** @param {Job} job one that is saved */
-export function outcome({ kind, track, saved }) {
+export function outcome({ kind, track, saved, total }) {
   if (kind === "MEND" && saved === track) return `Mended track ${saved}`;
+  if (kind === "ADD" && total === 1) return `Marked track ${saved}`;
   return kind === "TAKE"
     ? `Took track ${saved} out of track ${track}`
     : `${kind === "ADD" ? "Added" : "Saved as"} track ${saved}`;
@@ -125,10 +128,9 @@ class Store extends EventTarget {
   /** Asks for changes now and then, for as long as the page is open. */
   async watch() {
     await this.#enqueue(() => this.#poll());
-    setTimeout(
-      () => this.watch(),
-      this.state?.changes.unread ? 300 : this.state?.pending || this.state?.queue.some(isOpen) ? 700 : 2000,
-    );
+    const { state } = this;
+    const busy = state?.pending || state?.queue.some(isOpen) || state?.learning.state === "RUNNING";
+    setTimeout(() => this.watch(), state?.changes.unread ? 300 : busy ? 700 : 2000);
   }
 
   /**
@@ -223,6 +225,14 @@ class Store extends EventTarget {
     });
   }
 
+  /** @param {boolean} start whether learning starts, once all earlier edits are saved, or is cancelled */
+  learn(start) {
+    return this.#save(async () => {
+      await post("learn", { start });
+      await this.#poll();
+    });
+  }
+
   undo() {
     return this.#save(() => this.#revert(this.done, this.undone, "Undone"));
   }
@@ -285,7 +295,8 @@ class Store extends EventTarget {
     try {
       const state = await get("state", { since: this.#version });
       this.away = "";
-      if (this.#take(state, [])) tell("Some tracks were changed in another tab or by another run.");
+      const learning = this.state?.learning.state === "RUNNING";
+      if (this.#take(state, []) && !learning) tell("Some tracks were changed in another tab or by another run.");
     } catch (error) {
       this.away = error instanceof Error ? error.message : String(error);
     }

@@ -1,5 +1,6 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.objects.Rle;
 import java.io.File;
 import java.net.URI;
 import java.util.List;
@@ -63,6 +64,10 @@ final class Browser implements AutoCloseable {
         driver.get(address.toString());
     }
 
+    void reload() {
+        driver.navigate().refresh();
+    }
+
     Object run(String script, Object... arguments) {
         return driver.executeScript(script, arguments);
     }
@@ -114,6 +119,12 @@ final class Browser implements AutoCloseable {
                 .moveByOffset((int) ((toX - x) * size.getWidth()), (int) ((toY - y) * size.getHeight()))
                 .release()
                 .perform();
+    }
+
+    /** Drags the box of a mask. */
+    void box(Rle mask) {
+        Place box = Place.of(mask.box(), mask.width(), mask.height());
+        dragInFrame(box.x(), box.y(), box.x() + box.width(), box.y() + box.height());
     }
 
     void typeWithControl(CharSequence key) {

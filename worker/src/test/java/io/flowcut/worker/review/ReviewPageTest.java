@@ -319,6 +319,69 @@ class ReviewPageTest {
         browser.await("#estimate", "The precision of the tracks is 75% (95% interval 30% to 96%, from 4 tracks).");
     }
 
+    @Test
+    void aClickJustBesideAMaskSelectsItAReloadKeepsThePlaceAndTheOfferOfANameCoversNoTrack() throws Exception {
+        Rle both = mask(1, 2).or(mask(2, 2));
+        int[] top = {Integer.MAX_VALUE};
+        both.forEachPixel(pixel -> top[0] = Math.min(top[0], pixel));
+        try (Reviewed review = open("classes.minSimilarity=-1")) {
+            play(FIRST, 1);
+            browser.type("0", Keys.ARROW_RIGHT, "[", Keys.ARROW_RIGHT);
+            browser.await("#frame", "(3/6)");
+            double x = (top[0] % both.width() + 0.5) / both.width();
+            int row = top[0] / both.width();
+            browser.clickFrame(x, (row - 8.0) / both.height(), false);
+            browser.await("#selection", "0 tracks");
+            browser.clickFrame(x, (row - 1.0) / both.height(), false);
+            browser.await("#selection", "Track ");
+
+            browser.reload();
+            browser.await("#frame", "(3/6)");
+            browser.await("#range", "frames 2 to 6");
+            browser.await("#selection", "Track ");
+
+            browser.type("n", "nut", Keys.ENTER);
+            browser.await("#offer-text", "nut");
+            assertThat(browser.run("return tracks.getBoundingClientRect().bottom <= offer.getBoundingClientRect().top"))
+                    .isEqualTo(true);
+        }
+    }
+
+    @Test
+    void manyObjectsAreBoxedBeforeSamAnswersAndOneKeySaysThatTheyAreAllOfTheFrame() throws Exception {
+        List<Rle> objects = List.of(mask(1, 5), mask(2, 5));
+        try (Reviewed review = open(Reviewed.sam(withSam))) {
+            holdSam();
+            review.edit(new Edit.Delete(), FIRST, 2);
+            play(FIRST, 1);
+            browser.type("0", "d");
+            browser.await("#selection", "0 tracks");
+            browser.type("b", "n", "nut", Keys.ENTER);
+            browser.typeWithShift(Keys.ARROW_RIGHT);
+            browser.await("#frame", "(6/6)");
+            browser.box(objects.get(0));
+            browser.box(objects.get(1));
+            browser.box(objects.get(0));
+            browser.typeWithShift("k");
+            browser.run("answer()");
+            browser.await("#frame-complete[aria-pressed=true]", "");
+        }
+        assertThat(Labels.read(annotations))
+                .filteredOn(mask -> mask.video().equals(FIRST))
+                .hasSize(2)
+                .allMatch(mask -> mask.name().equals("nut") && mask.isNear(5, objects.get(mask.track() - 1), 0.7));
+        assertThat(Labels.json(out.resolve("run.json")).at("/videos/0/complete"))
+                .hasToString("[{\"first\":5,\"end\":6}]");
+    }
+
+    /** SAM's answers wait for a call of {@code answer()}. */
+    private static void holdSam() {
+        browser.run("""
+const ask = fetch;
+const held = new Promise((resolve) => (window.answer = resolve));
+window.fetch = async (url, options) => (url === 'api/mask' && await held, ask(url, options));""");
+    }
+
     private static void click(Rle object, boolean negative) throws Exception {
         double[] place = middle(object);
         browser.clickFrame(place[0], place[1], negative);
@@ -366,8 +429,7 @@ window.fetch = async (url, options) => {
                     .as("the deletion stays")
                     .hasSize(1);
 
-            Place box = Place.of(hexagon.box(), hexagon.width(), hexagon.height());
-            browser.dragInFrame(box.x(), box.y(), box.x() + box.width(), box.y() + box.height());
+            browser.box(hexagon);
             awaitSam();
             assertThat(lastAnswer().at("/prompt/clicks")).isEmpty();
             browser.type(".");
@@ -443,10 +505,7 @@ window.fetch = async (url, options) => {
         Rle square = mask(1, 5);
         Rle hexagon = mask(2, 0);
         try (Reviewed review = open(Reviewed.sam(withSam))) {
-            browser.run("""
-const ask = fetch;
-const held = new Promise((resolve) => (window.answer = resolve));
-window.fetch = async (url, options) => (url === 'api/mask' && await held, ask(url, options));""");
+            holdSam();
             play(FIRST, 2);
             browser.type("0", "d");
             browser.awaitCount(".track", 1);

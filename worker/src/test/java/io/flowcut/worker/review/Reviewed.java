@@ -10,8 +10,8 @@ import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.worker.config.ConfigLoader;
-import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** An output folder under review, and requests as its page makes them. */
 final class Reviewed implements AutoCloseable {
@@ -47,16 +48,23 @@ final class Reviewed implements AutoCloseable {
 
     /** Starts a server in this process. */
     Reviewed(String out, String... settings) {
-        FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of(settings));
-        ReviewServer server = ReviewServer.start(config, out, "127.0.0.1", 0, Optional.empty());
+        ReviewServer server = start(out, 0, Optional.empty(), List.of(settings));
         address = server.address();
         stop = server::close;
     }
 
     /** Starts a server in this process, for a proxy to stand before. */
     static ReviewServer behind(String publicUrl, Path out, int port) {
-        FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
-        return ReviewServer.start(config, out.toString(), "127.0.0.1", port, Optional.of(PublicUrl.parse(publicUrl)));
+        return start(out.toString(), port, Optional.of(PublicUrl.parse(publicUrl)), List.of());
+    }
+
+    private static ReviewServer start(String out, int port, Optional<PublicUrl> proxy, List<String> settings) {
+        ConfigLoader loader = new ConfigLoader(Map.of());
+        List<String> learning = Stream.concat(settings.stream(), Stream.of("prompts.learn=true"))
+                .toList();
+        Learner.Setup setup =
+                new Learner.Setup(() -> loader.load(Optional.empty(), learning), new StandardPipeline(Map.of()));
+        return ReviewServer.start(loader.load(Optional.empty(), settings), out, "127.0.0.1", port, proxy, setup);
     }
 
     /** Writes the true labels of two videos with two objects and six frames each. */
