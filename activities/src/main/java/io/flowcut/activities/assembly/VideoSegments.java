@@ -29,8 +29,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -87,9 +89,9 @@ record VideoSegments(Map<String, Path> files, AssemblyConfig config) {
         LongAdder others = new LongAdder();
         readChosen(video, choices, segment -> (trueObjects(segment.segment()) > 0 ? checked : others).increment());
         long wanted = Math.min(config.maxSegments(), checked.sum());
-        Spread ofTrue = new Spread(checked.sum(), wanted);
-        Spread ofOthers = new Spread(others.sum(), Math.min(config.maxSegments() - wanted, others.sum()));
-        return segment -> (trueObjects(segment) > 0 ? ofTrue : ofOthers).takesNext();
+        BooleanSupplier ofTrue = spread(checked.sum(), wanted);
+        BooleanSupplier ofOthers = spread(others.sum(), Math.min(config.maxSegments() - wanted, others.sum()));
+        return segment -> (trueObjects(segment) > 0 ? ofTrue : ofOthers).getAsBoolean();
     }
 
     /**
@@ -186,21 +188,9 @@ record VideoSegments(Map<String, Path> files, AssemblyConfig config) {
                 segment.segment());
     }
 
-    /** Takes so many of a number of things, spread evenly. */
-    private static final class Spread {
-        private final long count;
-        private final long wanted;
-        private long position;
-
-        Spread(long count, long wanted) {
-            this.count = count;
-            this.wanted = wanted;
-        }
-
-        boolean takesNext() {
-            long before = position * wanted / count;
-            position++;
-            return position * wanted / count > before;
-        }
+    /** Says of one thing after the other whether it is among so many that are spread evenly over all. */
+    private static BooleanSupplier spread(long count, long wanted) {
+        AtomicLong position = new AtomicLong();
+        return () -> position.get() * wanted / count < position.incrementAndGet() * wanted / count;
     }
 }

@@ -135,7 +135,7 @@ public final class TrackEvaluation {
         foundMasks.names().forEach(name -> foundNames.put(CellTracking.numbered(name), name));
         Optional<MaskFolder> ignoredMasks = ignored.map(MaskFolder::new);
         if (trueMasks.names().stream().map(CellTracking::numbered).noneMatch(foundNames::containsKey)) {
-            throw badInput(truth.toString(), "no file is named as a frame of " + found);
+            throw badInput(truth, "no file is named as a frame of " + found);
         }
         TrackEvaluation evaluation = new TrackEvaluation();
         FrameSize size = foundMasks.size();
@@ -143,8 +143,7 @@ public final class TrackEvaluation {
             String tracks = foundNames.get(CellTracking.numbered(frame));
             if (tracks == null) {
                 throw badInput(
-                        found.resolve(frame + ".png").toString(),
-                        "missing; every frame of the ground truth needs an image");
+                        found.resolve(frame + ".png"), "missing; every frame of the ground truth needs an image");
             }
             LabelMap labels = foundMasks.read(tracks, size);
             LabelMap judged = ignoredMasks
@@ -158,7 +157,7 @@ public final class TrackEvaluation {
 
     private static LabelMap without(LabelMap places, LabelMap truth, Path file) {
         if (places.width() != truth.width() || places.height() != truth.height()) {
-            throw badInput(file.toString(), "the places to ignore are given at another size");
+            throw badInput(file, "the places to ignore are given at another size");
         }
         return LabelMap.of(
                 truth.width(),

@@ -233,7 +233,7 @@ public final class CorrectedOutput {
                         masks.add(OutputNames.MASKS + "/" + video.videoId());
                     }
                 }
-                EarlierLabels earlier = new EarlierLabels(storage, root, start.found(), checked, assembled);
+                EarlierLabels earlier = new EarlierLabels(staging, root, start.found(), checked, assembled);
                 earlier.leaveOut(checked);
                 AssembleRequest request =
                         new AssembleRequest(start.name(), start.found(), settings.pipeline(), staging.uri());

@@ -6,7 +6,6 @@ import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.VisSplice;
 import io.flowcut.activities.output.FrameNames;
@@ -21,7 +20,6 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -39,7 +37,6 @@ import java.util.function.Predicate;
  * from the earlier files, which gives the same bytes in a fraction of the time.
  */
 final class EarlierLabels {
-    private static final List<String> FILES = List.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS);
 
     private final FileSystem files;
     private final ArtifactStore store;
@@ -50,14 +47,18 @@ final class EarlierLabels {
 
     /** @param found how the videos ended, before any correction */
     EarlierLabels(
-            Storage storage, Location root, ArtifactRef found, CheckedTracks checked, Predicate<VideoResult> changed) {
-        files = storage.files();
-        store = storage.artifacts();
+            RunFolder.Staging outputs,
+            Location root,
+            ArtifactRef found,
+            CheckedTracks checked,
+            Predicate<VideoResult> changed) {
+        files = outputs.storage().files();
+        store = outputs.storage().artifacts();
         this.root = root;
         Location manifest = root.resolve(OutputNames.RUN);
         Optional<RunManifest> run = files.read(manifest)
                 .flatMap(content -> RunManifest.read(manifest.toString(), content))
-                .filter(one -> one.references().size() == 2 && one.digest().equals(digest()));
+                .filter(one -> one.references().size() == 2 && outputs.hasPublished(one.digest()));
         if (run.isEmpty()) {
             return;
         }
@@ -77,22 +78,6 @@ final class EarlierLabels {
                 kept.put(id, with(video, published, published.tracks(), published.segments()));
             }
         });
-    }
-
-    /** That of the published files; empty where one is missing. */
-    private String digest() {
-        MessageDigest digest = Sha256.begin();
-        for (String name : FILES) {
-            if (files.stat(root.resolve(name)).isEmpty()) {
-                return "";
-            }
-            try (InputStream in = open(root.resolve(name))) {
-                in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-            } catch (IOException e) {
-                throw FlowCutException.storage(root.resolve(name), "cannot be read: " + e.getMessage(), e);
-            }
-        }
-        return Sha256.finish(digest);
     }
 
     private Map<String, VideoResult> byId(ArtifactRef outcomes) {

@@ -252,6 +252,13 @@ final class RunFolder implements AutoCloseable {
             return files.stat(place.resolve(file)).isPresent();
         }
 
+        /** Whether both label files are at their place, and have this digest together. */
+        boolean hasPublished(String digest) {
+            String[] names = {OutputNames.ANNOTATIONS, OutputNames.SEGMENTS};
+            return Stream.of(names).map(root::resolve).allMatch(files::isFile)
+                    && hash(names).equals(digest);
+        }
+
         /** Makes sure that the published files are those of a result. */
         void verify(DatasetResult result) {
             if (!hash(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS).equals(result.digest())) {

@@ -78,12 +78,7 @@ public record PromptsConfig(
             ArtifactRef stored,
             boolean named,
             @Added boolean exact,
-            @Added boolean parents) implements Strict {
-
-        public Labels(String file, ArtifactRef stored, boolean named) {
-            this(file, stored, named, /* exact= */ false, /* parents= */ false);
-        }
-    }
+            @Added boolean parents) implements Strict {}
 
     public boolean given() {
         return !path.isEmpty() || labels.isPresent();

@@ -124,7 +124,8 @@ class HistoryRecorder {
                 new DetectorConfig("detector", 0, 5, 1, false),
                 CONFIG.prompts(),
                 FixedConfig.DEFAULT);
-        VideoSource prompted = FakeSteps.video("v").with(new PromptsConfig.Labels("v.txt", FakeSteps.ref("v"), true));
+        VideoSource prompted =
+                FakeSteps.video("v").with(new PromptsConfig.Labels("v.txt", FakeSteps.ref("v"), true, false, false));
         steps.frames("v", 40);
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         workers.video("video-prompted").labelVideo(videoRequest(prompted, detecting));

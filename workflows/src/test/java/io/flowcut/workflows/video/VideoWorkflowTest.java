@@ -759,7 +759,11 @@ class VideoWorkflowTest {
         });
         VideoSource prompted = video("v")
                 .with(new PromptsConfig.Labels(
-                        "v.txt", new ArtifactRef("file:/v", "application/json", "0".repeat(64), 1), true));
+                        "v.txt",
+                        new ArtifactRef("file:/v", "application/json", "0".repeat(64), 1),
+                        true,
+                        false,
+                        false));
 
         VideoResult result = LabellingWorkers.start(environment, steps)
                 .video(ID)

@@ -49,7 +49,7 @@ public record DavisEvaluator(Task task, int maxProposals) {
         for (Clip sequence : truth) {
             Path folder = found.resolve(sequence.name());
             if (!Files.isDirectory(folder)) {
-                throw badInput(folder.toString(), "no such folder; every sequence of the ground truth needs one");
+                throw badInput(folder, "no such folder; every sequence of the ground truth needs one");
             }
             sequences.add(evaluate(sequence, folder));
         }
@@ -73,7 +73,7 @@ public record DavisEvaluator(Task task, int maxProposals) {
                 .toList();
         Frame first = frames.get(0);
         if (frames.stream().anyMatch(frame -> frame.width() != first.width() || frame.height() != first.height())) {
-            throw badInput(folder.toString(), "frames of different sizes");
+            throw badInput(folder, "frames of different sizes");
         }
         int proposals = frames.stream().mapToInt(Frame::proposals).max().orElse(0);
         SequenceScores given =
@@ -91,12 +91,12 @@ public record DavisEvaluator(Task task, int maxProposals) {
     /** Reads a found frame, which must have the size of its truth. */
     static LabelMap readFound(Path file, LabelMap truth) {
         if (!Files.isRegularFile(file)) {
-            throw badInput(file.toString(), "missing; every frame of the ground truth needs an image");
+            throw badInput(file, "missing; every frame of the ground truth needs an image");
         }
         LabelMap found = PalettePng.read(file);
         if (found.width() != truth.width() || found.height() != truth.height()) {
             throw badInput(
-                    file.toString(),
+                    file,
                     found.width() + "x" + found.height() + ", but its ground truth is " + truth.width() + "x"
                             + truth.height());
         }
@@ -111,7 +111,7 @@ public record DavisEvaluator(Task task, int maxProposals) {
             String allowed = task == Task.UNSUPERVISED
                     ? "; at most " + limit + " objects may be proposed"
                     : ", but the first frame of the ground truth has objects up to " + limit;
-            throw badInput(file.toString(), "holds the label " + proposals + allowed);
+            throw badInput(file, "holds the label " + proposals + allowed);
         }
         // As the official evaluator has it, which does not pass void pixels on in the semi-supervised task.
         LabelMap judged = task == Task.UNSUPERVISED ? FrameScores.outsideVoid(truth, found) : found;

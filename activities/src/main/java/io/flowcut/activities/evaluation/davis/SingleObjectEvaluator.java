@@ -67,8 +67,7 @@ public final class SingleObjectEvaluator {
         MaskFolder masks = new MaskFolder(clip.masks());
         List<String> files = masks.names();
         if (files.size() < 3) {
-            throw badInput(
-                    clip.masks().toString(), files.size() + " frames, of which the first and the last do not count");
+            throw badInput(clip.masks(), files.size() + " frames, of which the first and the last do not count");
         }
         List<String> counted = files.subList(1, files.size() - 1);
         Function<String, Path> foundMask = FrameFiles.maskOf(found);

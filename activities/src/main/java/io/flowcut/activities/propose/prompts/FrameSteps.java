@@ -84,9 +84,7 @@ final class FrameSteps {
             unknownStep =
                     found.isEmpty() && sampled && !folder && given.images().lastKey() > 0 && !coversVideo(video, given);
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.BAD_INPUT) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.BAD_INPUT);
             // A video or an image is damaged. The job skips such a video, and says why.
             LOG.info("the labelled images of {} are not compared with its frames", video.videoId(), e);
             return Optional.empty();

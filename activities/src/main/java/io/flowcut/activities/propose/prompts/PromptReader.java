@@ -14,6 +14,7 @@ import io.flowcut.activities.formats.labels.LabelSpill;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.formats.labels.ReadOptions;
 import io.flowcut.activities.formats.labels.Shape;
+import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -78,7 +79,7 @@ public final class PromptReader {
         ReadOptions options = ReadOptions.parse(
                 "prompts.format",
                 config.prompts().format(),
-                wanted.stream().map(ClassDefinitions.Definition::name).toList(),
+                ClassDefinitions.Definition.names(wanted),
                 "--prompts-format ");
         Set<List<String>> places =
                 videos.stream().map(video -> Location.of(video.uri()).names()).collect(Collectors.toSet());
@@ -166,8 +167,8 @@ public final class PromptReader {
                     others.remove(others.keySet().iterator().next()));
         }
         fitting.values().removeIf(given -> given.objects() == 0);
-        String unfit = others.keySet().stream().limit(LISTED).collect(Collectors.joining("\", \"", "\"", "\""))
-                + (others.size() > LISTED ? " and " + (others.size() - LISTED) + " more" : "");
+        String unfit = FolderListing.some(
+                others.keySet().stream().map(name -> "\"" + name + "\"").toList(), LISTED);
         if (fitting.isEmpty()) {
             throw FlowCutException.badInput(
                     place,
@@ -233,13 +234,10 @@ public final class PromptReader {
                                 "", frame.applyAsInt(FrameNumbers.number(named)), named.width(), named.height()))
                         .orElse(named);
                 boolean unwanted = label.category() != null && !classes.containsKey(label.category());
+                String category = label.category() == null ? null : classes.get(label.category());
                 Label kept = unwanted
                         ? new Label(image, null, null, new Shape(Shape.Kind.IGNORED, List.of(), null))
-                        : new Label(
-                                image,
-                                label.identity(),
-                                label.category() == null ? null : classes.get(label.category()),
-                                label.shape());
+                        : new Label(image, label.identity(), category, label.shape());
                 lines.write(kept);
                 labels.counter().add(kept);
                 if (unwanted && label.shape().showsObject()) {
@@ -259,9 +257,7 @@ public final class PromptReader {
                             ? Stream.concat(listed(labels), given.classes().stream())
                                     .distinct()
                                     .toList()
-                            : wanted.stream()
-                                    .map(ClassDefinitions.Definition::name)
-                                    .toList(),
+                            : ClassDefinitions.Definition.names(wanted),
                     frames.isPresent()
                             ? 0
                             : prompts.firstFrame().equals("auto") ? -1 : Integer.parseInt(prompts.firstFrame()),

@@ -45,7 +45,6 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
     /**
      * What was selected of a video.
      *
-     * @param segments its segments, in the store
      * @param confident predicted tracks that reached the confidence
      * @param unsure those that did not
      */
