@@ -2,6 +2,7 @@ package io.flowcut.activities.track;
 
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.objects.DistantParts;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.FrameObjectsCodec;
@@ -146,7 +147,11 @@ final class ShotTracking implements AutoCloseable {
     }
 
     private FrameObjects usable(FrameObjects frame) {
-        return view.visible(frame.from(config.minMaskScore()));
+        FrameObjects visible = view.visible(frame.from(config.minMaskScore()));
+        // A person's labels stay as they are, and the masks of a fixed camera are connected regions.
+        return rules.prompts() || rules.input() == TrackingRules.Input.IDENTIFIED
+                ? visible
+                : DistantParts.divide(visible);
     }
 
     @Override

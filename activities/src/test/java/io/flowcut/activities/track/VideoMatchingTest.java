@@ -13,6 +13,7 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.FrameObjectsCodec;
+import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -66,6 +67,22 @@ class VideoMatchingTest {
                 .noneMatch(segment -> segment.objects().isEmpty());
         assertThat(new String(store.read(result.chunks()), StandardCharsets.UTF_8))
                 .contains(store.find(chunks.get(2).masks().hex()).orElseThrow().sha256());
+    }
+
+    @Test
+    void partsOfOneMaskThatStayFarApartAreTwoTracks() {
+        Chunk plain = chunk(0, 6, 6);
+        StepKey masks = records("both", plain.frames(), t -> {
+            FrameObject both = new FrameObject(Scene.box(STEP * t, 2).or(Scene.box(STEP * t, 60)), 0.9);
+            return new FrameObjectsCodec()
+                    .encode(new FrameObjects(
+                            t, Scene.WIDTH, Scene.HEIGHT, List.of(both.with(new Identity(0, 1, false), null, null))));
+        });
+        assertThat(tracks(match(List.of(new Chunk(plain.frames(), plain.flow(), masks)), 6, 0, new FakeProgress(1))))
+                .map(track -> track.masks().stream()
+                        .map(mask -> mask.mask().box().top())
+                        .toList())
+                .containsExactlyInAnyOrder(List.of(2, 2, 2, 2, 2, 2), List.of(60, 60, 60, 60, 60, 60));
     }
 
     private List<Track> tracks(MatchingResult result) {
