@@ -94,6 +94,16 @@ class CrowdRunTest {
     }
 
     @Test
+    void forcedTiledInferenceDividesAGroupThatIsTooSmallForTheGate() throws IOException {
+        List<Rle> people = film(3);
+        String byMotion = "instances.without=appearance";
+
+        assertThat(label(byMotion)).hasSize(1);
+        Collection<Rle> masks = label(byMotion, "instances.alwaysTiled=true");
+        assertThat(people).allMatch(person -> masks.stream().anyMatch(mask -> mask.iou(person) > 0.5));
+    }
+
+    @Test
     void forcedTiledInferenceLeavesASingleObjectAsItIs() throws IOException {
         film(1);
 

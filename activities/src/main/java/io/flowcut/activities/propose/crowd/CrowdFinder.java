@@ -43,7 +43,7 @@ import java.util.stream.IntStream;
  * keeps what looks like the things that move. That is slow and adds little to a few objects, so a sample of each part first has to show a crowd.
  */
 final class CrowdFinder {
-    private static final int VERSION = 7;
+    private static final int VERSION = 8;
 
     /** A frame with so many instances is no sign of a crowd: they may be a pair, or the halves of one object. */
     private static final int FEW = 2;

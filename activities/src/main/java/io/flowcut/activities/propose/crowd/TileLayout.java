@@ -24,7 +24,7 @@ record TileLayout(Box window, int rows, int columns, int step, boolean sample) {
     private static final int LONGEST_STEP = 5;
 
     /** Frames for each one that is sampled, and its patches. It only has to tell a few objects from many. */
-    private static final int SAMPLE_STEP = 32;
+    private static final int SAMPLE_STEP = 48;
 
     private static final int SAMPLE_PATCHES = 600;
 
