@@ -63,7 +63,8 @@ public final class VideoActivitiesImpl implements VideoActivities {
     public ChunksMissing findMissing(ChunkSearch search) {
         return ActivityBoundary.call(progress -> {
             VideoWork work = VideoWork.of(search.video(), search.config(), networks);
-            Function<FrameRange, Stream<StepKey>> needed = search.refined() ? work::masks : work::ofFirstPass;
+            Function<FrameRange, Stream<StepKey>> needed =
+                    search.refined() ? work.asFound(store)::masks : work::ofFirstPass;
             List<FrameRange> chunks =
                     search.refined() ? work.keys().windows() : work.keys().chunks();
             // A video that an earlier program began asks for as many windows as it has chunks.
@@ -101,6 +102,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
             stats = work.run(Step.OBJECTS.label(), keys.wholeVideo(), host, progress)
                     .plus(StepStats.timed(stats.step(), stats.seconds()));
         }
+        ReleasedWork.of(work).forEach(released -> released.shareObjects(store, progress));
         List<Stage> open = work.applicable(host, progress).stages().stream()
                 .filter(stage ->
                         stage.scope() == Stage.Scope.VIDEO && !stage.is(Step.OBJECTS) && !isStored(stage, keys))
@@ -134,7 +136,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     StepStats refineMasks(ChunkRequest chunk, StepProgress progress) {
         StepStats all = StepStats.timed(Step.CRF.label(), 0);
-        VideoWork work = VideoWork.of(chunk.video(), chunk.config(), networks);
+        VideoWork work = VideoWork.of(chunk.video(), chunk.config(), networks).asFound(store);
         VideoKeys keys = work.keys();
         for (Proposer proposer : work.proposers()) {
             Segmenter segmenter = proposer.segmenter();
@@ -148,6 +150,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
             // Each frame counts once, however many proposers it has.
             all = own.plus(StepStats.timed(all.step(), all.seconds()).with(all.models()));
         }
+        ReleasedWork.of(work).forEach(released -> released.shareMasks(List.of(chunk.frames()), host, progress));
         return all;
     }
 
@@ -157,8 +160,11 @@ public final class VideoActivitiesImpl implements VideoActivities {
     }
 
     MatchingResult matchMasks(ChunkRequest video, StepProgress progress) {
-        VideoWork work =
-                VideoWork.of(video.video().view(), video.config(), networks).applicable(host, progress);
+        VideoWork work = VideoWork.of(video.video().view(), video.config(), networks)
+                .asFound(store)
+                .applicable(host, progress);
+        ReleasedWork.of(work)
+                .forEach(released -> released.shareMasks(work.keys().windows(), host, progress));
         work.proposers().stream()
                 .filter(Proposer::mayBeSkipped)
                 .forEach(proposer -> catchUp(proposer, work.keys(), progress));

@@ -1,6 +1,7 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.models.store.ShippedModel;
@@ -52,6 +53,17 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
         return new VideoWork(keys, applying, flow, flowModels);
     }
 
+    /** The same for the steps after the objects. Where a released worker has found those, the video is finished with them. */
+    VideoWork asFound(ArtifactStore store) {
+        if (ReleasedWork.of(this).noneMatch(released -> released.isAlone(store))) {
+            return this;
+        }
+        List<Proposer> released = proposers.stream()
+                .map(proposer -> proposer.released().orElse(proposer))
+                .toList();
+        return new VideoWork(keys, released, flow, flowModels);
+    }
+
     /** The weakest proposer's come first, since a stronger one may add to its objects. */
     List<Stage> stages() {
         List<Stage> stages = new ArrayList<>();
@@ -79,7 +91,7 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
 
     /** The final masks that begin in a window. */
     Stream<StepKey> masks(FrameRange window) {
-        return proposers.stream()
+        return Stream.concat(proposers.stream(), ReleasedWork.of(this).map(ReleasedWork::released))
                 .flatMap(proposer -> proposer.segmenter().units(keys, window).stream()
                         .map(unit -> proposer.segmenter().key(proposer.proposals(keys), unit)));
     }

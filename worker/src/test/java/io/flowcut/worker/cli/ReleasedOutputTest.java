@@ -182,10 +182,13 @@ class ReleasedOutputTest extends CommandTest {
         assertThat(json("labels/annotations.json").get("categories")).isEqualTo(released.get("categories"));
         assertThat(checked(json("labels/annotations.json"))).hasSize(1).isEqualTo(checked(released));
         assertThat(files("labels/masks")).hasSameSizeAs(masks).containsAllEntriesOf(masks);
+        // The method that divides the foreground has changed, so its objects and their masks alone are computed again.
         assertThat(json("labels/run.json").get("steps"))
                 .filteredOn(step -> step.get("step").asText().matches("flow|tokens|objects|crf"))
                 .hasSize(4)
-                .allSatisfy(step -> assertThat(step.get("computed").asInt()).isZero());
+                .filteredOn(step -> step.get("computed").asInt() > 0)
+                .extracting(step -> step.get("step").asText())
+                .containsExactly("objects", "crf");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.flowcut.worker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.video.TestVideo;
@@ -18,6 +19,7 @@ import io.temporal.client.WorkflowStub;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -102,10 +104,40 @@ class UpgradeTest {
                             .readTree(plain.resolve("annotations.json").toFile())
                             .get("annotations"))
                     .hasSizeGreaterThanOrEqualTo(VIDEOS);
-            assertThat(Outputs.labelDigests(cluster.out()))
-                    .hasSize(16 * VIDEOS + 2)
-                    .isEqualTo(Outputs.labelDigests(plain));
+            // The release divides the foreground by another method, so each video has the labels of one of the two.
+            Path earlier = folder.resolve("earlier");
+            try (ProgramProcess release = ProgramProcess.released(
+                    Release.LAST,
+                    folder,
+                    "earlier",
+                    Map.of(),
+                    Cluster.quick("label", videos.toString(), "--out", earlier.toString(), "--name", "t"))) {
+                assertThat(release.waitFor(300)).as(release.err()).isZero();
+            }
+            assertThat(Outputs.labelDigests(cluster.out())).hasSize(16 * VIDEOS + 2);
+            for (int i = 0; i < VIDEOS; i++) {
+                String video = "video-" + i + "/";
+                assertThat(labels(cluster.out(), video)).as(video).isIn(labels(plain, video), labels(earlier, video));
+            }
         }
+    }
+
+    /** The digests of a video's masks, and its tracks and segments without the numbers that count through all videos. */
+    private static List<Object> labels(Path out, String video) throws Exception {
+        List<Object> labels = new ArrayList<>(Outputs.labelDigests(out).entrySet().stream()
+                .filter(file -> file.getKey().contains(video))
+                .toList());
+        for (String file : List.of("annotations.json", "segments.json")) {
+            JsonNode all = Json.COMPACT.readTree(out.resolve(file).toFile());
+            for (JsonNode track : all.get("annotations")) {
+                JsonNode frames =
+                        all.get("videos").get(track.get("video_id").asInt() - 1).get("file_names");
+                if (frames.get(0).asText().startsWith(video)) {
+                    labels.add(List.of(frames, ((ObjectNode) track).remove(List.of("id", "video_id"))));
+                }
+            }
+        }
+        return labels;
     }
 
     /** The job is paused while workers start, or one of them would finish it alone. */

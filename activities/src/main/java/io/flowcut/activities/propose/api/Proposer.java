@@ -62,6 +62,11 @@ public interface Proposer {
         return false;
     }
 
+    /** The same with the keys that released workers use, where its objects have other keys today. Their format must be the same. */
+    default Optional<Proposer> released() {
+        return Optional.empty();
+    }
+
     /** The settings with which a video is labelled instead, where this proposer alone suits all of it. It is asked before any flow is estimated. */
     default Optional<PipelineConfig> takeOver(VideoKeys keys, Host host, StepProgress progress) {
         return Optional.empty();

@@ -58,6 +58,11 @@ public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network,
     }
 
     @Override
+    public Optional<Proposer> released() {
+        return motion.released().map(released -> new CrowdProposer(plan, released, network, segmenter));
+    }
+
+    @Override
     public boolean needsEvidence() {
         return true;
     }

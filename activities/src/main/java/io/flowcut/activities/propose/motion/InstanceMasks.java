@@ -7,6 +7,7 @@ import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.propose.motion.InstanceVote.Instance;
 import io.flowcut.activities.propose.motion.foreground.MotionEvidence.Evidence;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.workflows.config.InstancesConfig;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Divides the foreground of a shot into the masks of instances: points are tracked, the {@link InstanceGraph} clusters them, and each pixel goes
+ * Divides the foreground of a shot into the masks of instances: points are tracked, the {@link InstanceVote} clusters them, and each pixel goes
  * to the cluster that has most points around it.
  */
 final class InstanceMasks {
@@ -35,6 +36,8 @@ final class InstanceMasks {
     private static final double SIZE_POWER = 0.3;
     /** Share of its score that a mask loses which stands still while another one moves. */
     private static final double STILL = 0.25;
+    /** Share of its score that a mask loses when no run of the vote agrees with its instance. */
+    private static final double DISPUTED = 0.25;
     /** Cells a frame from which an instance counts as moving. */
     private static final double MOVING = 0.1;
 
@@ -66,33 +69,36 @@ final class InstanceMasks {
         float[][] cells = new float[values.length][];
         Arrays.setAll(cells, t -> PlaneFilter.resize(foreground(values[t]), columns, rows, 1, flowWidth, flowHeight));
         List<Trajectory> points = new PointTracker(flowWidth, flowHeight).process(cells, flows, evidence);
-        List<List<Trajectory>> instances =
-                new InstanceGraph(new InstanceEmbeddings(tokens, flowWidth, flowHeight), config).process(points);
+        List<Instance> instances = InstanceVote.process(
+                points, new InstanceAffinity(new InstanceEmbeddings(tokens, flowWidth, flowHeight), config));
         List<Map<Integer, List<Trajectory>>> seen = Stream.<Map<Integer, List<Trajectory>>>generate(TreeMap::new)
                 .limit(values.length)
                 .toList();
         float[] weights = new float[instances.size()];
         for (int k = 0; k < instances.size(); k++) {
             weights[k] = (float) Math.pow(
-                    instances.get(k).stream().mapToInt(Trajectory::frames).sum(), SIZE_POWER);
-            for (Trajectory point : instances.get(k)) {
+                    instances.get(k).points().stream()
+                            .mapToInt(Trajectory::frames)
+                            .sum(),
+                    SIZE_POWER);
+            for (Trajectory point : instances.get(k).points()) {
                 for (int t = point.first(); t < point.end(); t++) {
                     seen.get(t).computeIfAbsent(k, none -> new ArrayList<>()).add(point);
                 }
             }
         }
         // Instances that stand still keep their pixels, so that these do not go to a neighbour that moves.
-        boolean[] dropped = new boolean[instances.size()];
-        for (int k = 0; k < dropped.length; k++) {
-            dropped[k] = config.movingOnly() && !moves(instances.get(k));
-        }
+        double[] trust = instances.stream()
+                .mapToDouble(
+                        one -> config.movingOnly() && !moves(one.points()) ? 0 : 1 - DISPUTED * (1 - one.agreement()))
+                .toArray();
         List<List<FrameObject>> masks = new ArrayList<>();
         for (int t = 0; t < values.length; t++) {
             FrameTokens frame = tokens.get(t);
             float[] moving =
                     PlaneFilter.resize(evidence.get(t).moving(), frame.columns(), frame.rows(), 1, columns, rows);
             int[] owners = owners(values[t], seen.get(t), weights, t);
-            masks.add(masks(values[t], moving, owners, dropped, first));
+            masks.add(masks(values[t], moving, owners, trust, first));
         }
         return masks;
     }
@@ -151,11 +157,15 @@ final class InstanceMasks {
         private double motion = 1;
     }
 
-    /** A mask scores by how surely its pixels are an object, and lower with less of the frame's motion: a sofa looks like one as a man does. */
-    private List<FrameObject> masks(float[] values, float[] moving, int[] owners, boolean[] dropped, int first) {
+    /**
+     * A mask scores by how surely its pixels are an object, and lower with less of the frame's motion: a sofa looks like one as a man does.
+     *
+     * @param trust a factor of each instance's score; 0 leaves it out
+     */
+    private List<FrameObject> masks(float[] values, float[] moving, int[] owners, double[] trust, int first) {
         Map<Integer, Sums> instances = new TreeMap<>();
         for (int i = 0; i < owners.length; i++) {
-            if (owners[i] >= 0 && !dropped[owners[i]]) {
+            if (owners[i] >= 0 && trust[owners[i]] > 0) {
                 Sums sums = instances.computeIfAbsent(owners[i], none -> new Sums());
                 sums.pixels++;
                 sums.values += values[i];
@@ -171,7 +181,9 @@ final class InstanceMasks {
         instances.forEach((instance, sums) -> {
             BinaryMask inside =
                     BinaryMask.where(columns, rows, new Box(0, 0, columns, rows), i -> owners[i] == instance);
-            double score = Math.min(1, sums.values / sums.pixels) * (1 - STILL * (1 - Math.sqrt(sums.motion / most)));
+            double score = trust[instance]
+                    * Math.min(1, sums.values / sums.pixels)
+                    * (1 - STILL * (1 - Math.sqrt(sums.motion / most)));
             masks.add(
                     new FrameObject(Rle.encode(inside), score).with(new Identity(first, instance, false), null, null));
         });

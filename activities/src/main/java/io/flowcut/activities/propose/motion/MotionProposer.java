@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Proposes what moves by itself in a whole shot, and by default what looks like an object as well. */
-public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmenter segmenter) implements Proposer {
+public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmenter segmenter, int version)
+        implements Proposer {
     /** A mask scores its mean foreground probability. Even junk has more than 0.5 of it, so the square is closer to the IoU. */
     public static final TrackingRules TRACKING =
             TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2);
@@ -32,7 +33,8 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
                 ? Optional.of(new MotionProposer(
                         config,
                         networks.fusion(),
-                        CrfSegmenter.of(config, CrfSegmenter.Grid.FINE, TRACKING, networks.runtime())))
+                        CrfSegmenter.of(config, CrfSegmenter.Grid.FINE, TRACKING, networks.runtime()),
+                        ObjectFinder.VERSION))
                 : Optional.empty();
     }
 
@@ -48,7 +50,18 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
         String network =
                 config.plan().usesObjectness() ? ShippedModel.FUSION.use().sha256() : "";
         return ObjectFinder.key(
-                keys.tokens(keys.wholeVideo()), network, config.instances().ofMotion(), chunk);
+                version,
+                keys.tokens(keys.wholeVideo()),
+                network,
+                config.instances().ofMotion(),
+                chunk);
+    }
+
+    @Override
+    public Optional<Proposer> released() {
+        return version == ObjectFinder.RELEASED_VERSION
+                ? Optional.empty()
+                : Optional.of(new MotionProposer(config, fusion, segmenter, ObjectFinder.RELEASED_VERSION));
     }
 
     @Override

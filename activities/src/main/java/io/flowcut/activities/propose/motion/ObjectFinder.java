@@ -25,7 +25,10 @@ import java.util.function.IntConsumer;
  */
 public final class ObjectFinder {
     public static final String STEP = Shots.STEP;
-    private static final int VERSION = 20;
+    static final int VERSION = 24;
+
+    /** That of 0.2.0, and of the third build of 0.1.0. */
+    static final int RELEASED_VERSION = 20;
 
     private final Host host;
     private final FusionNetwork fusion;
@@ -43,8 +46,8 @@ public final class ObjectFinder {
      * @param tokens key of the tokens of the whole video
      * @param fusion digest of the {@link FusionNetwork}, or nothing
      */
-    public static StepKey key(StepKey tokens, String fusion, InstancesConfig config, FrameRange chunk) {
-        return StepKey.of(STEP, VERSION)
+    static StepKey key(int version, StepKey tokens, String fusion, InstancesConfig config, FrameRange chunk) {
+        return StepKey.of(STEP, version)
                 .input(tokens.hex())
                 .input(fusion)
                 .config(config)

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class InstanceGraphTest {
+class InstanceVoteTest {
     private static final int WIDTH = 60;
     private static final int HEIGHT = 40;
 
@@ -23,7 +23,7 @@ class InstanceGraphTest {
     private final float[][] backward;
     private InstancesConfig config = InstancesConfig.DEFAULT;
 
-    InstanceGraphTest() {
+    InstanceVoteTest() {
         int frames = 12;
         objects = new float[frames][WIDTH * HEIGHT];
         forward = new float[frames][2 * WIDTH * HEIGHT];
@@ -60,6 +60,10 @@ class InstanceGraphTest {
 
     /** @param embeddings of the first frame, a token for each cell */
     private List<List<Trajectory>> found(float[] embeddings) {
+        return instances(embeddings).stream().map(InstanceVote.Instance::points).toList();
+    }
+
+    private List<InstanceVote.Instance> instances(float[] embeddings) {
         List<FlowPair> flows = new ArrayList<>();
         for (int t = 0; t < objects.length; t++) {
             flows.add(new FlowPair(
@@ -77,11 +81,11 @@ class InstanceGraphTest {
                 .toList();
         List<Trajectory> points = new PointTracker(WIDTH, HEIGHT).process(objects, flows, evidence);
         // Specks of a few points make no mask.
-        return new InstanceGraph(new InstanceEmbeddings(tokens, WIDTH, HEIGHT), config)
-                .process(points).stream()
-                        .filter(instance ->
-                                instance.stream().mapToInt(Trajectory::frames).sum() > 4 * objects.length)
-                        .toList();
+        return InstanceVote.process(points, new InstanceAffinity(new InstanceEmbeddings(tokens, WIDTH, HEIGHT), config))
+                .stream()
+                .filter(instance ->
+                        instance.points().stream().mapToInt(Trajectory::frames).sum() > 4 * objects.length)
+                .toList();
     }
 
     @Test
@@ -116,6 +120,23 @@ class InstanceGraphTest {
                                 < 22));
         config = new InstancesConfig(false, "appearance", false, false);
         assertThat(found(embeddings)).hasSize(1);
+    }
+
+    @Test
+    void theRunsAgreeOnAClearDivisionAndDisputeADoubtfulOne() {
+        add(10, 9, 24, 10, (x, y, t) -> new double[] {x + t, y});
+        List<Double> agreements = new ArrayList<>();
+        // The halves look less and less alike.
+        for (float distance = 0; distance <= 10; distance += 0.25f) {
+            float[] embeddings = new float[ObjectnessNetwork.EMBEDDING * WIDTH * HEIGHT];
+            for (int i = 0; i < WIDTH * HEIGHT; i++) {
+                embeddings[ObjectnessNetwork.EMBEDDING * i + 1] = i % WIDTH < 22 ? 0 : distance;
+            }
+            agreements.add(instances(embeddings).get(0).agreement());
+        }
+        assertThat(agreements.get(0)).isEqualTo(1);
+        assertThat(agreements.get(agreements.size() - 1)).isGreaterThan(0.95);
+        assertThat(agreements).anyMatch(agreement -> agreement < 0.85);
     }
 
     @Test
