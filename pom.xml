@@ -76,6 +76,7 @@
     <commons.lang.version>3.18.0</commons.lang.version>
     <caffeine.version>3.2.4</caffeine.version>
     <twelvemonkeys.version>3.15.0</twelvemonkeys.version>
+    <parquet.floor.version>2.3</parquet.floor.version>
     <mlflow.version>2.17.2</mlflow.version>
     <tribuo.version>4.3.2</tribuo.version>
     <okhttp.version>5.3.2</okhttp.version>

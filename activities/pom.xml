@@ -58,6 +58,30 @@
       <version>${twelvemonkeys.version}</version>
     </dependency>
     <dependency>
+      <!-- Apache's Parquet writer, with stand-ins for Hadoop. Tables are written without a codec. -->
+      <groupId>blue.strategic.parquet</groupId>
+      <artifactId>parquet-floor</artifactId>
+      <version>${parquet.floor.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.xerial.snappy</groupId>
+          <artifactId>snappy-java</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.github.luben</groupId>
+          <artifactId>zstd-jni</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.airlift</groupId>
+          <artifactId>aircompressor</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>javax.annotation</groupId>
+          <artifactId>javax.annotation-api</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- The protocol buffer classes of ONNX, in which trained models are written. -->
       <groupId>org.tribuo</groupId>
       <artifactId>tribuo-util-onnx</artifactId>

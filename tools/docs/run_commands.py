@@ -9,13 +9,14 @@ then run beside it, `<!-- file NAME -->` for a file that the reader writes, or `
 error.
 
 The blocks run in their order, README.md first, in one folder that has what the pages take for granted: `./flowcut`, a video
-`clip.mp4` with its truth in `clip/masks`, an image `frame.jpg`, folders `videos/` and `sample/`, masks of a frame in `first-frames/`, the same as a benchmark in `DAVIS/` and
-`valid.json`, labels in `out/monday` and `out/tuesday`, videos in S3, and networks with random weights in `exported/`. Coarse
+`clip.mp4` with its truth in `clip/masks`, an image `frame.jpg`, folders `videos/` and `sample/`, the same as a benchmark in `DAVIS/` and
+`valid.json`, masks of a frame in `first-frames/`, a recording `mice.mp4`, labels in `out/monday` and `out/tuesday`, videos in S3, and
+networks with random weights in `exported/`. Coarse
 settings keep it to some minutes; the commands themselves are not changed. --list names every block of commands and whether
 it runs; --only PAGE runs the blocks of one page, with those of README.md before it.
 
-FLOWCUT_REFERENCE_PYTHON (a Python with OpenCV, for the video), TORCH_PYTHON (for the networks), TEMPORAL_CLI (Temporal's
-server), MLFLOW_BIN and S3PROXY_JAR are needed.
+FLOWCUT_REFERENCE_PYTHON (a Python with OpenCV, for the videos), FLOWCUT_READERS_PYTHON (with pandas), TORCH_PYTHON (for the
+networks), TEMPORAL_CLI (Temporal's server), MLFLOW_BIN and S3PROXY_JAR are needed.
 """
 
 import dataclasses
@@ -34,7 +35,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").glob("*.md")), ROOT / "helm/flowcut/README.md",
          ROOT / "tools/README.md"]
 MARK = re.compile(r"<!-- (?:run(?: (?:(?P<first>\d+)-)?(?P<last>\d+))?(?P<services> with services)?|not run: (?P<why>.+)|file (?P<file>[\w./]+)) -->$")
-COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo )")
+COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|analysis/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo )")
 SECONDS = 600
 
 QUICK = {"FLOWCUT_FEATURES_SIZE": "160x160", "FLOWCUT_FLOW_MAX_SIDE": "160", "FLOWCUT_CRF_ITERATIONS": "2",
@@ -53,6 +54,19 @@ for folder in sys.argv[3:]:
 height, width = frames[0].shape[:2]
 out = cv2.VideoWriter(sys.argv[2], cv2.VideoWriter_fourcc(*"mp4v"), 24, (width, height))
 for frame in frames:
+    out.write(frame)
+out.release()
+"""
+
+# Two dark animals that wander through a light arena, before a fixed camera.
+ANIMALS = """
+import cv2, numpy as np, sys
+out = cv2.VideoWriter(sys.argv[1], cv2.VideoWriter_fourcc(*"mp4v"), 25, (240, 240))
+for t in np.arange(100) / 25:
+    frame = np.full((240, 240, 3), 200, np.uint8)
+    for pace, y in (2.0, 30), (-1.3, 140):
+        centre = (120 + 95 * np.sin(pace * t), y + 12 * np.cos(pace * t))
+        cv2.ellipse(frame, (centre, (28, 14), 20 * np.sin(3 * t)), (40, 40, 40), -1, cv2.LINE_AA)
     out.write(frame)
 out.release()
 """
@@ -114,6 +128,8 @@ def prepare(folder):
     (folder / "tools").symlink_to(ROOT / "tools")
     (folder / "torch").symlink_to(pathlib.Path(os.environ["TORCH_PYTHON"]).parent.parent)
     (folder / "serving").symlink_to(pathlib.Path(os.environ["MLFLOW_BIN"]).parent.parent)
+    (folder / "analysis").symlink_to(pathlib.Path(os.environ["FLOWCUT_READERS_PYTHON"]).parent.parent)
+    subprocess.run([os.environ["FLOWCUT_REFERENCE_PYTHON"], "-c", ANIMALS, folder / "mice.mp4"], check=True)
     (folder / "bin").mkdir()
     (folder / "flowcut").symlink_to(ROOT / "flowcut")
     (folder / "bin/flowcut").symlink_to(ROOT / "flowcut")

@@ -48,7 +48,12 @@ public final class OutputFolder {
 
     /** A folder of this machine for exports. It may be one that is labelled; they are not labelled with it. */
     public static OutputFolder ofExports(Path folder) {
-        return new OutputFolder(DiskFiles.FAST, Location.of(folder), /* exports= */ true);
+        return ofExports(DiskFiles.FAST, Location.of(folder));
+    }
+
+    /** The same on a disk or in S3. */
+    public static OutputFolder ofExports(FileSystem files, Location folder) {
+        return new OutputFolder(files, folder, /* exports= */ true);
     }
 
     /** The folder of an exported file. */

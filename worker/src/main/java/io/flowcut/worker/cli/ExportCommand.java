@@ -1,27 +1,31 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.storage.AnyFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
-import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.export.DatasetImages;
 import io.flowcut.activities.formats.export.Export;
 import io.flowcut.activities.formats.export.ExportFormat;
 import io.flowcut.activities.formats.export.PolygonLoss;
+import io.flowcut.activities.formats.export.TableOptions;
 import io.flowcut.activities.objects.Outline;
+import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.LabelRun;
-import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,9 +34,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Write labels as COCO, YOLO, CVAT, MOT, a video and more.",
+            "Write labels as tables, COCO, YOLO, CVAT, MOT, a video and more.",
             "",
             "Reads an output of flowcut label, YouTube-VIS, DAVIS, or label images. The formats:",
+            "  table:       positions and speeds in each frame, and a summary of each",
+            "               track, as CSV and Parquet; --out is a folder, or one of these",
             "  coco:        COCO JSON, and the frames unless --out ends in .json",
             "  yolo:        a folder to train YOLO's segmentation on",
             "  yolo-boxes:  the same for detection",
@@ -53,14 +59,16 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
+            "  flowcut export out/mice --format table --out tables --scale 40cm/512",
+            "  flowcut export out/road --format table --out cars.csv --line gate=0,90,640,90",
             "  flowcut export out/clip --format cvat --out clip.zip",
             "  flowcut export out/all --format yolo --out yolo",
             "  flowcut export DAVIS --split train --format ytvis --out davis-train.json"
         })
 final class ExportCommand extends BaseCommand {
 
-    @Parameters(paramLabel = "PATH", description = "A folder that flowcut label wrote, or another dataset.")
-    private Path path;
+    @Parameters(paramLabel = "PATH", description = "A folder that flowcut label wrote, also in S3, or another dataset.")
+    private String given;
 
     @Option(
             names = "--format",
@@ -74,8 +82,8 @@ final class ExportCommand extends BaseCommand {
             required = true,
             paramLabel = "PATH",
             description =
-                    "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots, tiff and mp4.")
-    private Path target;
+                    "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots, tiff and mp4. It may be in S3, except for folders with frames.")
+    private String out;
 
     @Mixin
     private SplitOption split;
@@ -101,6 +109,32 @@ final class ExportCommand extends BaseCommand {
     @Option(names = "--complete", description = "Only the frames that were marked as complete in a review.")
     private boolean complete;
 
+    @Option(
+            names = "--scale",
+            paramLabel = "LENGTH",
+            description =
+                    "table: the length of a pixel, such as 0.65um, or 40cm/512 where 512 pixels are 40 cm; default: that of a TIFF stack, else 1px.")
+    private Optional<String> scale = Optional.empty();
+
+    @Option(
+            names = "--frame-rate",
+            paramLabel = "RATE",
+            description = "table: frames a second of the recording, such as 500 or 1/60; default: its own times.")
+    private Optional<String> frameRate = Optional.empty();
+
+    @Option(
+            names = "--zone",
+            paramLabel = "NAME=SHAPE",
+            description = "table: a zone, in pixels or percent: a rectangle X,Y,WIDTH,HEIGHT, a circle X,Y,RADIUS or a"
+                    + " polygon X1,Y1,X2,Y2,X3,Y3,... Repeatable.")
+    private List<String> zones = new ArrayList<>();
+
+    @Option(
+            names = "--line",
+            paramLabel = "NAME=ENDS",
+            description = "table: a line X1,Y1,X2,Y2, whose crossings are counted in each direction. Repeatable.")
+    private List<String> lines = new ArrayList<>();
+
     @Override
     public Integer call() throws InterruptedException {
         if (every < 1) {
@@ -109,12 +143,50 @@ final class ExportCommand extends BaseCommand {
         if (complete && !format.consistsOfFrames()) {
             throw misused("--complete: " + format + " consists of tracks, and cannot leave frames out");
         }
-        int waiting = PendingCorrections.finish(
-                () -> new ConfigOptions().load(environment()), folder().toString(), this::note);
-        LabelledDataset opened = DatasetFinder.open(path, split.name());
-        boolean ours = DatasetFinder.isLabels(path);
-        Optional<LabelRun> run = ours ? LabelRun.in(folder()) : Optional.empty();
-        DatasetPart dataset = new DatasetPart(opened, run.map(LabelRun::byId).orElse(Map.of()));
+        TableOptions table = TableOptions.of(scale, frameRate, zones, lines);
+        if (format != ExportFormat.table && !table.equals(TableOptions.NONE)) {
+            throw misused("--scale, --frame-rate, --zone and --line are for --format table");
+        }
+        Location source = place(given);
+        Location target = place(out);
+        // Exports without images between disks need no settings, and so do not fail on wrong ones.
+        boolean local = source.path().isPresent() && target.path().isPresent();
+        try (WorkFolder work = new WorkFolder();
+                AnyFiles files = new AnyFiles((local ? StorageConfig.DEFAULT : config().storage()).options(""))) {
+            if (target.path().isEmpty()) {
+                files.check(target);
+            }
+            export(source, target, table, files, work.path());
+        }
+        return ExitCode.DONE;
+    }
+
+    private FlowCutConfig config() {
+        return new ConfigOptions().load(environment());
+    }
+
+    private static Location place(String text) {
+        return text.matches("(?is)s3:/.*") ? Location.of(text) : Location.of(Path.of(text));
+    }
+
+    private void export(Location source, Location target, TableOptions table, AnyFiles files, Path work)
+            throws InterruptedException {
+        Location folder = source.path()
+                .map(path -> path.toAbsolutePath().normalize())
+                .map(path -> Location.of(Files.isDirectory(path) ? path : path.resolveSibling("")))
+                .orElse(source);
+        int waiting = PendingCorrections.finish(this::config, folder.toString(), this::note);
+        Optional<LabelRun> run = source.path().isPresent()
+                ? folder.path()
+                        .filter(any -> DatasetFinder.isLabels(source.path().get()))
+                        .flatMap(LabelRun::in)
+                : Optional.of(LabelRun.read(new LabelFiles(files), folder.uri()));
+        Path path = source.path().orElse(work.resolve(OutputNames.ANNOTATIONS));
+        if (source.path().isEmpty()) {
+            files.copy(folder.resolve(OutputNames.ANNOTATIONS), Location.of(path));
+        }
+        DatasetPart dataset = new DatasetPart(
+                DatasetFinder.open(path, split.name()), run.map(LabelRun::byId).orElse(Map.of()));
         video.ifPresent(dataset::keepVideo);
         if (!classes) {
             dataset.dropClasses();
@@ -124,12 +196,17 @@ final class ExportCommand extends BaseCommand {
         }
         if (complete && dataset.videos().isEmpty()) {
             throw FlowCutException.badInput(
-                    path,
+                    source,
                     waiting > 0
                             ? "no frame is complete yet"
                             : "no frame is marked as complete; flowcut review --serve marks them");
         }
-        Export export = new Export(dataset, target, every, reader -> withImages(dataset, ours, reader));
+        Export export = new Export(dataset, files, target, every, table, reader -> {
+            String store = run.isPresent() ? folder.toString() : work.toString();
+            try (Storage storage = new Storage(Job.store(config().storage(), store))) {
+                return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
+            }
+        });
         long objects = format.write(export);
         int videos = dataset.videos().size();
         terminal().printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, target);
@@ -142,21 +219,6 @@ final class ExportCommand extends BaseCommand {
                 && (format == ExportFormat.yolo || format == ExportFormat.yolo_boxes)
                 && run.filter(one -> !one.labelledBy().findsEveryInstance()).isPresent()) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
-        }
-        return ExitCode.DONE;
-    }
-
-    private Path folder() {
-        Path absolute = path.toAbsolutePath().normalize();
-        return Files.isDirectory(absolute) ? absolute : absolute.resolveSibling("");
-    }
-
-    private long withImages(LabelledDataset dataset, boolean ours, ToLongFunction<DatasetImages> reader) {
-        Path folder = folder();
-        FlowCutConfig config = new ConfigLoader(environment()).load(Optional.empty(), List.of());
-        try (WorkFolder work = new WorkFolder();
-                Storage storage = new Storage(Job.store(config.storage(), (ours ? folder : work.path()).toString()))) {
-            return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
         }
     }
 }

@@ -99,7 +99,9 @@ final class JobClasses {
             new ExampleExport(
                             dataset,
                             new DatasetImages(
-                                    dataset, labels.get().toAbsolutePath().normalize(), storage))
+                                    dataset,
+                                    Location.of(labels.get().toAbsolutePath().normalize()),
+                                    storage))
                     .namedByPeople(this::add);
         } else {
             ExampleFolder.read(storage.files(), folder, this::add);

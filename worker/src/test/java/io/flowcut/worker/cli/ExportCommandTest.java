@@ -71,7 +71,7 @@ class ExportCommandTest extends CommandTest {
         assertThat(folder.resolve("yolo")).isEmptyDirectory();
     }
 
-    /** Datumaro, supervision, traccuracy and Label Studio's SDK, in the versions of .ci/readers.txt. */
+    /** Datumaro, supervision, traccuracy, Label Studio's SDK, pandas, DuckDB and movement, in the versions of .ci/readers.txt. */
     @Test
     @Tag("slow")
     void theToolsThatFormatsAreForReadThem() throws Exception {
@@ -81,7 +81,7 @@ class ExportCommandTest extends CommandTest {
         }
         Assumptions.assumeTrue(python != null, "skipped: FLOWCUT_READERS_PYTHON names no Python with Datumaro");
         generate(3, "320x240");
-        for (String format : List.of("cvat", "yolo", "coco", "labelstudio", "ctc", "tiff")) {
+        for (String format : List.of("cvat", "yolo", "coco", "labelstudio", "ctc", "tiff", "table")) {
             assertThat(export(format, "exports/" + format)).as(err.toString()).isZero();
         }
         assertThat(run(

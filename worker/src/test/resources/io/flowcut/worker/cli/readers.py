@@ -2,7 +2,7 @@
 
     readers.py LABELS EXPORTS
 
-EXPORTS holds cvat, yolo, coco, labelstudio, ctc and tiff, each exported from all of LABELS, and cells, in which one divides.
+EXPORTS holds cvat, yolo, coco, labelstudio, table, ctc and tiff, each exported from all of LABELS, and cells, in which one divides.
 """
 import glob
 import json
@@ -12,12 +12,16 @@ import tempfile
 import zipfile
 
 import datumaro
+import duckdb
 import numpy as np
+import pandas
 import pycocotools.mask
 import supervision
 import tifffile
 from label_studio_sdk.converter import brush
 from label_studio_sdk.label_interface import LabelInterface
+from movement.io import load_bboxes
+from movement.kinematics import compute_path_length
 from PIL import Image
 from traccuracy.loaders import load_ctc_data
 
@@ -128,4 +132,24 @@ for video in videos:
 cells = load_ctc_data(f"{exports}/cells/01_RES")
 (division,) = cells.get_divisions()
 assert sorted(cells.nodes[child]["segmentation_id"] for child in cells.graph.successors(division)) == [300, 301]
+
+# Tables, by pandas and DuckDB: both formats hold the same, and that is what NumPy measures.
+tables = {name: pandas.read_parquet(f"{exports}/table/{name}.parquet") for name in ("positions", "tracks")}
+for name, table in tables.items():
+    csv, parquet = f"{exports}/table/{name}.csv", f"{exports}/table/{name}.parquet"
+    pandas.testing.assert_frame_equal(pandas.read_csv(csv), table.astype({"parent": float} if name == "tracks" else {}))
+    assert duckdb.read_csv(csv).fetchall() == duckdb.read_parquet(parquet).fetchall()
+assert len(tables["positions"]) == objects
+for row in tables["positions"].itertuples():
+    rows, columns = np.nonzero(truth[row.video, row.frame][row.track])
+    assert np.allclose([row.x, row.y, row.area], [columns.mean() + 0.5, rows.mean() + 0.5, len(rows)], atol=1e-3)
+    variances = np.linalg.eigvalsh(np.cov(columns, rows, bias=True)) + 1 / 12
+    assert np.allclose([row.minor_axis, row.major_axis], 4 * variances**0.5, atol=1e-2)
+
+# By movement, which has no reader of plain tables: its path lengths are the tracks' distances.
+for video, rows in tables["positions"].groupby("video"):
+    grid = rows.set_index(["frame", "track"]).to_xarray()
+    position, shape = (grid[pair].to_dataarray().transpose("frame", ..., "track").values for pair in (["x", "y"], ["width", "height"]))
+    lengths = compute_path_length(load_bboxes.from_numpy(position, shape, fps=25).position)
+    assert np.allclose(lengths, tables["tracks"].query("video == @video").sort_values("track").distance, atol=0.01)
 print("every tool reads the labels as they are")

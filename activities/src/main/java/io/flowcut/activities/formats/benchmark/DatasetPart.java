@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A dataset with what its run.json says was labelled. It can be narrowed to one video, to one class, and to the complete frames. */
@@ -72,6 +73,11 @@ public final class DatasetPart implements LabelledDataset {
     @Override
     public Optional<String> namedBy() {
         return all.namedBy().filter(model -> classes);
+    }
+
+    @Override
+    public Set<Long> checked(LabelledVideo video) {
+        return all.checked(originals.get(video.index()));
     }
 
     @Override

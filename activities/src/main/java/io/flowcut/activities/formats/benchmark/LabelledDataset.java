@@ -89,6 +89,11 @@ public interface LabelledDataset {
         return Set.of();
     }
 
+    /** The ids of the tracks of a video that a person checked in FlowCut's labels. */
+    default Set<Long> checked(LabelledVideo video) {
+        return Set.of();
+    }
+
     /** All videos, in order. */
     List<LabelledVideo> videos();
 

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A YouTube-VIS file, with the images beside it if they are there. */
@@ -80,9 +81,18 @@ final class VisDataset implements LabelledDataset {
 
     @Override
     public Set<Long> namedByPeople(LabelledVideo video) {
+        return ids(video, file::isNamedByPerson);
+    }
+
+    @Override
+    public Set<Long> checked(LabelledVideo video) {
+        return ids(video, file::isChecked);
+    }
+
+    private Set<Long> ids(LabelledVideo video, Predicate<VisFile.Entry> wanted) {
         return entries.get(video.index()).stream()
                 .flatMap(part -> annotations.getOrDefault(part.id(), List.of()).stream())
-                .filter(file::isNamedByPerson)
+                .filter(wanted)
                 .map(VisFile.Entry::trackId)
                 .collect(Collectors.toSet());
     }

@@ -49,7 +49,7 @@ final class CocoExport extends JsonExport {
 
     static long write(Export export) {
         CocoExport coco = new CocoExport(export.dataset());
-        if (export.out().toString().endsWith(".json")) {
+        if (export.isFile(".json")) {
             export.noteIgnoredPixels();
             return export.toFile(coco::writeFile);
         }

@@ -1,8 +1,8 @@
 package io.flowcut.activities.formats.export;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -10,33 +10,38 @@ import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.video.EarlierReading;
+import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import java.awt.Graphics2D;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.imageio.IIOImage;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageWriteParam;
 import javax.imageio.ImageWriter;
 import javax.imageio.stream.MemoryCacheImageOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** The frames of a dataset: images beside its labels or, of what {@code flowcut label} wrote, the videos that were labelled. */
 public final class DatasetImages {
@@ -47,18 +52,68 @@ public final class DatasetImages {
 
     private final LabelledDataset dataset;
     private final Storage storage;
-    private final Map<String, SourceVideo> sources = new HashMap<>();
+    private final Location folder;
+    private final Map<String, SourceVideo> sources;
+    private @Nullable Map<String, VideoResult> recorded;
 
     /** @param folder where the dataset lies */
-    public DatasetImages(LabelledDataset dataset, Path folder, Storage storage) {
+    public DatasetImages(LabelledDataset dataset, Location folder, Storage storage) {
         this.dataset = dataset;
+        this.folder = folder;
         this.storage = storage;
-        if (DatasetFinder.isLabels(folder)) {
+        boolean ours = Stream.of(OutputNames.ANNOTATIONS, OutputNames.SUMMARY)
+                .allMatch(name -> storage.files().isFile(folder.resolve(name)));
+        sources = ours
+                ? LabelRun.read(new LabelFiles(storage.files()), folder.uri()).byId()
+                : Map.of();
+    }
 
-            String uri = Location.of(folder).uri();
-            LabelRun.read(new LabelFiles(storage.files()), uri)
-                    .videos()
-                    .forEach(video -> sources.put(video.videoId(), video));
+    /** What run.json says of a video. */
+    Optional<SourceVideo> source(LabelledVideo video) {
+        return Optional.ofNullable(sources.get(video.name())).filter(source -> source.frames() == video.frames());
+    }
+
+    /**
+     * The times of a video's frames. They are in the artifacts of its labels, so the video is read only where those are gone.
+     *
+     * @param rate frames a second, where they are known otherwise; with it, neither is needed
+     */
+    FrameClock clock(LabelledVideo video, Optional<Double> rate) {
+        FrameClock clock = source(video)
+                .flatMap(source -> Optional.ofNullable(recorded().get(video.name()))
+                        .map(VideoResult::info)
+                        .filter(info -> info.digest().equals(source.digest()))
+                        .or(() -> rate.isPresent() ? Optional.empty() : Optional.of(timed(source))))
+                .map(info -> FrameClock.of(info, storage.artifacts()))
+                .orElse(FrameClock.USUAL);
+        return rate.map(clock::at).orElse(clock);
+    }
+
+    private Map<String, VideoResult> recorded() {
+        if (recorded == null) {
+            Location file = folder.resolve(OutputNames.RUN);
+            try {
+                recorded = storage.files()
+                        .read(file)
+                        .flatMap(content -> RunManifest.read(file.toString(), content))
+                        .map(run -> new Outcomes(storage.artifacts())
+                                .byId(run.references().get(0)))
+                        .orElse(Map.of());
+            } catch (FlowCutException e) {
+                e.rethrowUnless(ErrorType.LOST_ARTIFACT);
+                recorded = Map.of();
+            }
+        }
+        return recorded;
+    }
+
+    private VideoInfo timed(SourceVideo source) {
+        try {
+            return labelled(source);
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.BAD_INPUT);
+            throw new FlowCutException(
+                    e.type(), e.getMessage() + "; its times need the video, the labels' artifacts or --frame-rate", e);
         }
     }
 

@@ -34,7 +34,7 @@ final class DavisExport {
 
     static long write(Export export) {
         LabelledDataset dataset = export.dataset();
-        OutputFolder output = OutputFolder.ofExports(export.out());
+        OutputFolder output = export.folder();
         export.requireOwnNames("");
         long objects = 0;
         Map<Integer, String> classes = dataset.classNames();

@@ -3,6 +3,7 @@ package io.flowcut.activities.formats.export;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -31,9 +32,10 @@ public final class Export {
     }
 
     private final LabelledDataset dataset;
-    private final Path target;
-    private final Path out;
+    private final FileSystem files;
+    private final Location target;
     private final int every;
+    private final TableOptions table;
     private final Images images;
     private final PolygonLoss loss = new PolygonLoss();
     private final List<String> notes = new ArrayList<>();
@@ -42,21 +44,49 @@ public final class Export {
      * @param target a file or a folder, as the user named it
      * @param every frames from one keyframe to the next, in formats that have keyframes
      */
-    public Export(LabelledDataset dataset, Path target, int every, Images images) {
+    public Export(
+            LabelledDataset dataset, FileSystem files, Location target, int every, TableOptions table, Images images) {
         this.dataset = dataset;
+        this.files = files;
         this.target = target;
         this.every = every;
+        this.table = table;
         this.images = images;
-        out = target.toAbsolutePath().normalize();
     }
 
     LabelledDataset dataset() {
         return dataset;
     }
 
-    /** The target as an absolute path. */
+    Location target() {
+        return target;
+    }
+
+    /** The target as an absolute path, for the formats that need one. */
     Path out() {
-        return out;
+        return target.path()
+                .orElseThrow(() -> FlowCutException.config("--out: " + target + ": this format is written to a disk"))
+                .toAbsolutePath()
+                .normalize();
+    }
+
+    /** Whether the target is a file with this ending. */
+    boolean isFile(String ending) {
+        return target.name().endsWith(ending);
+    }
+
+    /** The target as a folder. */
+    OutputFolder folder() {
+        return OutputFolder.ofExports(files, target.path().isPresent() ? Location.of(out()) : target);
+    }
+
+    /** The folder that the target lies in. */
+    OutputFolder around() {
+        return OutputFolder.ofExports(files, target.parent());
+    }
+
+    TableOptions table() {
+        return table;
     }
 
     int every() {
@@ -82,7 +112,7 @@ public final class Export {
 
     /** The target is one file; the writer gets its folder and its name. */
     long toFile(ToLongBiFunction<OutputFolder, String> writer) {
-        return writer.applyAsLong(OutputFolder.around(out), out.getFileName().toString());
+        return writer.applyAsLong(around(), target.name());
     }
 
     /** Refuses videos whose files or folders, with this ending, would have one name. */
@@ -98,9 +128,9 @@ public final class Export {
     /** One video goes to the file that was named, several to a folder of that name. */
     long toFileForEachVideo(String ending, VideoWriter writer) {
         List<LabelledVideo> videos = dataset.videos();
-        if (!out.toString().endsWith(ending)) {
+        if (!isFile(ending)) {
             return videos.stream()
-                    .mapToLong(video -> writer.write(video, OutputFolder.ofExports(out), video.fileName() + ending))
+                    .mapToLong(video -> writer.write(video, folder(), video.fileName() + ending))
                     .sum();
         }
         if (videos.size() != 1) {
@@ -112,13 +142,14 @@ public final class Export {
 
     /** The target is an empty folder, since images of an earlier export would pass for a part of this one. */
     long toImageFolder(ToLongBiFunction<DatasetImages, OutputFolder> writer) {
+        Path out = out();
         return images.with(opened -> {
             String[] earlier = out.toFile().list();
             if (earlier != null && earlier.length > 0) {
                 throw FlowCutException.config("--out: " + target + " holds files already; name another folder");
             }
             try {
-                return writer.applyAsLong(opened, OutputFolder.ofExports(out));
+                return writer.applyAsLong(opened, folder());
             } catch (RuntimeException e) {
                 // The same command would refuse what this one has left, as after a full disk.
                 if (Files.isDirectory(out)) {

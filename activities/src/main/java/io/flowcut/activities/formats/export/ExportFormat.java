@@ -4,6 +4,7 @@ import java.util.function.ToLongFunction;
 
 /** The formats of {@code flowcut export}, under the names that users type. A new one is a class and a line here. */
 public enum ExportFormat {
+    table(Unit.FRAMES, TableExport::write),
     cvat(Unit.TRACKS, CvatExport::write),
     yolo(Unit.FRAMES, YoloExport::write),
     yolo_boxes(Unit.FRAMES, YoloExport::writeBoxes),

@@ -73,7 +73,7 @@ final class LabelImageExport {
                 export.note(video.name()
                         + ": the labelled frames are numbered from 0, since the format has no room for others");
             }
-            objects += new LabelImageExport(export, video).writeResult(frames, OutputFolder.ofExports(export.out()));
+            objects += new LabelImageExport(export, video).writeResult(frames, export.folder());
         }
         return objects;
     }

@@ -67,7 +67,7 @@ public final class MotExport {
 
     /** {@code frame,id,left,top,width,height,score,class,-1}; a crowd has the score 0, which marks a row to be ignored. */
     static long writeBoxes(Export export) {
-        if (export.out().endsWith(GROUND_TRUTH)) {
+        if (export.target().name().equals(GROUND_TRUTH)) {
             return writeGroundTruth(export);
         }
         MotExport mot = new MotExport(export, Rows.TRACKER_BOXES);
@@ -83,7 +83,7 @@ public final class MotExport {
     /** {@code frame,id,left,top,width,height,1,class,1} in a sequence folder for each video, or in the one file that was named. */
     static long writeGroundTruth(Export export) {
         MotExport mot = new MotExport(export, Rows.GROUND_TRUTH_BOXES);
-        long objects = export.out().toString().endsWith(ENDING) ? mot.write() : mot.writeSequences();
+        long objects = export.isFile(ENDING) ? mot.write() : mot.writeSequences();
         if (mot.dataset.videos().stream()
                 .anyMatch(video -> mot.dataset.coverage(video).frames().count() < video.frames())) {
             export.note("frames that were not labelled have no rows, so a tracker's boxes in them count as false");
@@ -141,7 +141,7 @@ public final class MotExport {
     /** The layout that TrackEval and Datumaro read. Without labels.txt, readers would take all objects for pedestrians. */
     private long writeSequences() {
         export.requireOwnNames("");
-        OutputFolder folder = OutputFolder.ofExports(export.out());
+        OutputFolder folder = export.folder();
         long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
             String name = video.fileName();
@@ -185,14 +185,14 @@ public final class MotExport {
     }
 
     private void writeNames() {
-        boolean folder = !export.out().toString().endsWith(ENDING);
+        boolean folder = !export.isFile(ENDING);
         if (dataset.classNames().isEmpty()) {
             if (folder) {
                 // Those of an earlier export would name these tracks.
-                OutputFolder.of(export.out()).delete(NAMES);
+                export.folder().delete(NAMES);
             }
         } else if (folder) {
-            OutputFolder.ofExports(export.out()).write(NAMES, lines(names));
+            export.folder().write(NAMES, lines(names));
         } else if (!used.isEmpty()) {
             export.note(used.stream()
                     .map(number -> number + " is " + names.get(number - 1))

@@ -98,8 +98,10 @@ public final class VisFile {
     private final Map<Integer, Category> categories = new LinkedHashMap<>();
     private final List<Entry> annotations = new ArrayList<>();
 
-    /** Indices of the annotations that a person checked and that have no class score. */
+    /** Indices of the annotations that a person checked, and of those that have a class score. */
     private final BitSet checked = new BitSet();
+
+    private final BitSet scored = new BitSet();
 
     private Optional<String> namedBy = Optional.empty();
 
@@ -225,8 +227,8 @@ public final class VisFile {
                     if (!ids.add(entry.id())) {
                         throw element.get("id").problem("another annotation has this id");
                     }
-                    boolean byPerson = element.value().path("checked").asBoolean();
-                    checked.set(index, byPerson && element.get("class_score").isMissing());
+                    checked.set(index, element.value().path("checked").asBoolean());
+                    scored.set(index, !element.get("class_score").isMissing());
                     annotations.add(entry);
                 }
                 case JsonFile.INFO ->
@@ -327,9 +329,15 @@ public final class VisFile {
         return namedBy;
     }
 
+    public boolean isChecked(Entry entry) {
+        return checked.get(entry.index());
+    }
+
     /** Whether a person gave an annotation of FlowCut's its class. */
     public boolean isNamedByPerson(Entry entry) {
-        return checked.get(entry.index()) && !idOf(FOREGROUND.name()).equals(Optional.of(entry.categoryId()));
+        return isChecked(entry)
+                && !scored.get(entry.index())
+                && !idOf(FOREGROUND.name()).equals(Optional.of(entry.categoryId()));
     }
 
     /** Annotations or results in the order of the file. */

@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.Ellipse;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.objects.Ellipse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

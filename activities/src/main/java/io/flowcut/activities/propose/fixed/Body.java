@@ -1,5 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.objects.Ellipse;
+
 /**
  * What is known of an object at the moment at which it was last seen.
  *

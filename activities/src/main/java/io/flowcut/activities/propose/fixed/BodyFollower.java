@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.objects.Ellipse;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.objects.Ellipse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,5 +1,7 @@
 package io.flowcut.activities.formats.export;
 
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import java.nio.file.Path;
 
@@ -8,7 +10,7 @@ public final class Exports {
     private Exports() {}
 
     public static long write(ExportFormat format, LabelledDataset dataset, Path target) {
-        return format.write(new Export(dataset, target, 1, reader -> {
+        return format.write(new Export(dataset, DiskFiles.FAST, Location.of(target), 1, TableOptions.NONE, reader -> {
             throw new AssertionError(format + " reads no images");
         }));
     }

@@ -1,4 +1,4 @@
-package io.flowcut.activities.propose.fixed;
+package io.flowcut.activities.objects;
 
 /**
  * The place and shape of some pixels: their mean, and their covariance by its axes.
@@ -7,9 +7,9 @@ package io.flowcut.activities.propose.fixed;
  * @param minor the variance across it
  * @param cos with {@code sin} the direction of the longer axis
  */
-record Ellipse(double x, double y, double major, double minor, double cos, double sin) {
+public record Ellipse(double x, double y, double major, double minor, double cos, double sin) {
     /** Sums over weighted pixels. */
-    static final class Moments {
+    public static final class Moments {
         private double weight;
         private double sumX;
         private double sumY;
@@ -17,7 +17,7 @@ record Ellipse(double x, double y, double major, double minor, double cos, doubl
         private double sumXy;
         private double sumYy;
 
-        void add(double x, double y, double share) {
+        public void add(double x, double y, double share) {
             weight += share;
             sumX += share * x;
             sumY += share * y;
@@ -26,16 +26,31 @@ record Ellipse(double x, double y, double major, double minor, double cos, doubl
             sumYy += share * y * y;
         }
 
-        double weight() {
+        public double weight() {
             return weight;
         }
 
         /** A pixel is added to both variances, so that a line has a width. */
-        Ellipse ellipse() {
+        public Ellipse ellipse() {
+            return ellipse(1);
+        }
+
+        private Ellipse ellipse(double added) {
             double x = sumX / weight;
             double y = sumY / weight;
-            return of(x, y, sumXx / weight - x * x + 1, sumXy / weight - x * y, sumYy / weight - y * y + 1);
+            return of(x, y, sumXx / weight - x * x + added, sumXy / weight - x * y, sumYy / weight - y * y + added);
         }
+    }
+
+    /** Of a mask that is not empty, whose pixels are squares: the first one has its centre at (0.5, 0.5). */
+    public static Ellipse of(Rle mask) {
+        Moments sums = new Moments();
+        mask.forEachColumnRun((x, top, length) -> {
+            sums.add(x + 0.5, top + length / 2.0, length);
+            sums.sumXx += length / 12.0;
+            sums.sumYy += Math.pow(length, 3) / 12;
+        });
+        return sums.ellipse(0);
     }
 
     private static Ellipse of(double x, double y, double xx, double xy, double yy) {
@@ -45,29 +60,40 @@ record Ellipse(double x, double y, double major, double minor, double cos, doubl
     }
 
     /** The square of the Mahalanobis distance of a point; about 4 on the outline. */
-    double distance(double pointX, double pointY) {
+    public double distance(double pointX, double pointY) {
         double along = (pointX - x) * cos + (pointY - y) * sin;
         double across = (pointY - y) * cos - (pointX - x) * sin;
         return along * along / major + across * across / minor;
     }
 
     /** The distance between the centres, in pixels. */
-    double apart(Ellipse other) {
+    public double apart(Ellipse other) {
         return Math.hypot(x - other.x, y - other.y);
     }
 
-    Ellipse moved(double across, double down) {
+    public Ellipse moved(double across, double down) {
         return new Ellipse(x + across, y + down, major, minor, cos, sin);
     }
 
+    public Ellipse scaled(double across, double down) {
+        return across == down
+                ? new Ellipse(x * down, y * down, major * down * down, minor * down * down, cos, sin)
+                : of(x * across, y * down, xx() * across * across, xy() * across * down, yy() * down * down);
+    }
+
+    /** The direction of the longer axis, from -90 to 90: clockwise from the horizontal, since y goes down. */
+    public double degrees() {
+        return Math.rint(100 * Math.toDegrees(Math.atan2(sin, cos))) / 100;
+    }
+
     /** The same shape at the place of another one, and turned half way to it. */
-    Ellipse following(Ellipse other) {
+    public Ellipse following(Ellipse other) {
         Ellipse both = of(other.x, other.y, xx() + other.xx(), xy() + other.xy(), yy() + other.yy());
         return new Ellipse(other.x, other.y, major, minor, both.cos, both.sin);
     }
 
     /** The same with axes half way to those of another one. */
-    Ellipse shapedLike(Ellipse other) {
+    public Ellipse shapedLike(Ellipse other) {
         return new Ellipse(x, y, (major + other.major) / 2, (minor + other.minor) / 2, cos, sin);
     }
 

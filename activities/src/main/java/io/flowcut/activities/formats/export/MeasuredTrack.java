@@ -1,0 +1,160 @@
+package io.flowcut.activities.formats.export;
+
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.export.TableExport.MeasuredVideo;
+import io.flowcut.activities.objects.Ellipse;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.workflows.video.LabelledFrames;
+import java.awt.geom.Rectangle2D;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Goes through the masks of a track, and holds the row of the present one and the sums so far. Lengths are in the video's unit. */
+final class MeasuredTrack {
+    final MeasuredVideo video;
+    final LabelledTrack track;
+    final List<ZoneVisits> visits;
+    final List<LineCrossings> crossings;
+
+    /** Since the frame before; NaN after a gap, in which the object may have taken any way. */
+    double speed = Double.NaN;
+
+    @Nullable
+    String zone;
+
+    @Nullable
+    String crossing;
+
+    int frames;
+    int gaps;
+    double duration;
+    double distance;
+    double timeMoved;
+    double maxSpeed = Double.NaN;
+    double areas;
+
+    private @Nullable Position first;
+    private @Nullable Position now;
+    private int next;
+
+    /** The last frame that {@link #speed} holds for. */
+    private int stepEnd = -1;
+
+    /**
+     * @param order among the labelled frames
+     * @param pixels the mask's ellipse in pixels, and {@code shape} the same in the video's unit
+     */
+    record Position(int frame, int order, double time, Rle mask, Ellipse pixels, Ellipse shape) {
+        /** Masks jitter by a share of their size, and small ones by some pixels. So this is half as wide and high as the box. */
+        Rectangle2D core() {
+            double width = Math.max(4, mask.box().width() / 2.0);
+            double height = Math.max(4, mask.box().height() / 2.0);
+            return new Rectangle2D.Double(pixels.x() - width / 2, pixels.y() - height / 2, width, height);
+        }
+    }
+
+    MeasuredTrack(MeasuredVideo video, LabelledTrack track) {
+        this.video = video;
+        this.track = track;
+        visits = video.zones().stream().map(ZoneVisits::new).toList();
+        crossings = video.lines().stream().map(LineCrossings::new).toList();
+    }
+
+    Position first() {
+        return Objects.requireNonNull(first);
+    }
+
+    Position now() {
+        return Objects.requireNonNull(now);
+    }
+
+    double area() {
+        return now().mask().area() * video.across() * video.down();
+    }
+
+    /** Moves on to the next frame that shows the object; returns whether there is one. */
+    boolean advance() {
+        Position found = null;
+        while (found == null && next < track.masks().size()) {
+            found = position(next++);
+        }
+        if (found == null) {
+            return false;
+        }
+        if (now == null) {
+            first = found;
+        } else if (follows(now, found)) {
+            move(now, found);
+        } else {
+            gaps++;
+            speed = Double.NaN;
+        }
+        now = found;
+        count(found);
+        return true;
+    }
+
+    private @Nullable Position position(int index) {
+        TrackMask mask = track.masks().get(index);
+        int order = video.labelled().before(mask.frame());
+        if (mask.mask().area() == 0 || !video.labelled().contains(mask.frame())) {
+            return null;
+        }
+        Ellipse pixels = Ellipse.of(mask.mask());
+        double time = video.clock().seconds(mask.frame());
+        return new Position(
+                mask.frame(), order, time, mask.mask(), pixels, pixels.scaled(video.across(), video.down()));
+    }
+
+    private boolean follows(Position before, Position after) {
+        return after.order() == before.order() + 1 && !video.cuts().contains(after.frame());
+    }
+
+    /** Repeated frames and those of slow motion share one mask. The step to the next mask is spread over them, or it would be a leap. */
+    private void move(Position from, Position to) {
+        if (to.frame() > stepEnd) {
+            Position end = to;
+            for (int i = next; i < track.masks().size() && video.clock().share(from.frame(), end.frame()); i++) {
+                Position later = position(i);
+                if (later == null || !follows(end, later) || !end.mask().equals(from.mask())) {
+                    break;
+                }
+                end = later;
+            }
+            stepEnd = end.frame();
+            speed = end.shape().apart(from.shape()) / (end.time() - from.time());
+            maxSpeed = maxSpeed > speed ? maxSpeed : speed;
+        }
+        distance += speed * (to.time() - from.time());
+        timeMoved += to.time() - from.time();
+    }
+
+    private void count(Position position) {
+        double lasts = lasts(position.order());
+        frames++;
+        duration += lasts;
+        areas += area();
+        zone = null;
+        for (int i = 0; i < visits.size(); i++) {
+            if (visits.get(i).add(position, lasts) && zone == null) {
+                zone = video.options().zones().get(i).name();
+            }
+        }
+        List<String> crossed = new ArrayList<>();
+        crossings.forEach(line -> line.add(position.core()).ifPresent(crossed::add));
+        crossing = crossed.isEmpty() ? null : String.join(" ", crossed);
+    }
+
+    /** A labelled frame lasts until the next one, and the last as long as the one before it. */
+    private double lasts(int order) {
+        LabelledFrames labelled = video.labelled();
+        int from = labelled.frame(order + 1) < labelled.end() ? order : order - 1;
+        return from < 0
+                ? 0
+                : video.clock().seconds(labelled.frame(from + 1))
+                        - video.clock().seconds(labelled.frame(from));
+    }
+}

@@ -1,0 +1,188 @@
+package io.flowcut.activities.formats.export;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
+import com.google.common.io.CountingOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
+import org.apache.parquet.conf.PlainParquetConfiguration;
+import org.apache.parquet.example.data.Group;
+import org.apache.parquet.example.data.simple.SimpleGroup;
+import org.apache.parquet.hadoop.ParquetWriter;
+import org.apache.parquet.hadoop.example.ExampleParquetWriter;
+import org.apache.parquet.io.DelegatingPositionOutputStream;
+import org.apache.parquet.io.OutputFile;
+import org.apache.parquet.io.PositionOutputStream;
+import org.apache.parquet.schema.LogicalTypeAnnotation;
+import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
+import org.apache.parquet.schema.Type;
+import org.apache.parquet.schema.Types;
+import org.jspecify.annotations.Nullable;
+
+/** The columns of a table, and how its rows are written as CSV or Parquet, one at a time. Null and NaN are empty cells. */
+final class Table<T> {
+    /** Bytes of a row group, which is all that Parquet holds in memory. */
+    private static final long ROW_GROUP = 4L << 20;
+
+    /** What a spreadsheet takes for a formula, a number, a date or a truth value, and pandas for a missing value. */
+    private static final Pattern NO_TEXT = Pattern.compile("(?is)[\\s=+\\-@'#<].*"
+            + "|(?=.*\\d)[^\\p{L}_]*+(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]{0,6}[^\\p{L}_]*+"
+            + "|[^\\p{L}_]++([et][^\\p{L}_]++)?(z|[ap]m?)?"
+            + "|true|false|n/?a|nan|null|none|inf|infinity");
+
+    private final List<Type> types = new ArrayList<>();
+    private final List<Function<T, @Nullable Object>> cells = new ArrayList<>();
+
+    /** Takes rows. The file is whole once this is closed. */
+    interface Rows<T> extends Closeable {
+        void add(T row) throws IOException;
+    }
+
+    Table<T> text(String name, Function<T, @Nullable String> cell) {
+        return add(
+                Types.optional(PrimitiveTypeName.BINARY)
+                        .as(LogicalTypeAnnotation.stringType())
+                        .named(name),
+                cell::apply);
+    }
+
+    Table<T> flag(String name, Function<T, Boolean> cell) {
+        return add(Types.optional(PrimitiveTypeName.BOOLEAN).named(name), cell::apply);
+    }
+
+    Table<T> whole(String name, Function<T, @Nullable Number> cell) {
+        return add(Types.optional(PrimitiveTypeName.INT64).named(name), row -> {
+            Number value = cell.apply(row);
+            return value == null ? null : value.longValue();
+        });
+    }
+
+    Table<T> number(String name, ToDoubleFunction<T> cell) {
+        return add(Types.optional(PrimitiveTypeName.DOUBLE).named(name), row -> rounded(cell.applyAsDouble(row)));
+    }
+
+    private Table<T> add(Type type, Function<T, @Nullable Object> cell) {
+        types.add(type);
+        cells.add(cell);
+        return this;
+    }
+
+    /** To six digits whatever the unit, and to no less than thousandths, which a time late in a recording needs. */
+    private static @Nullable Double rounded(double value) {
+        if (!Double.isFinite(value)) {
+            return null;
+        }
+        double steps = 1e3;
+        while (Math.abs(value) * steps < 1e5 && steps < 1e15) {
+            steps *= 10;
+        }
+        return Math.rint(value * steps) / steps + 0.0;
+    }
+
+    /** A name as a cell of CSV, which has no types: an apostrophe keeps it text where it would not stay so. */
+    static String asText(String name) {
+        return NO_TEXT.matcher(name).matches() ? "'" + name : name;
+    }
+
+    /** @param ascii whether all text is; Excel reads other text as UTF-8 only after a byte order mark */
+    Rows<T> csv(OutputStream out, boolean ascii) throws IOException {
+        out.write((ascii ? "" : "\uFEFF").getBytes(StandardCharsets.UTF_8));
+        JsonGenerator csv = new CsvFactory()
+                .enable(CsvGenerator.Feature.STRICT_CHECK_FOR_QUOTING)
+                .createGenerator(out);
+        csv.writeArray(types.stream().map(Type::getName).toArray(String[]::new), 0, types.size());
+        Map<String, String> texts = new HashMap<>();
+        return new Rows<>() {
+            @Override
+            public void add(T row) throws IOException {
+                csv.writeStartArray();
+                for (Function<T, @Nullable Object> cell : cells) {
+                    Object value = cell.apply(row);
+                    csv.writeObject(
+                            value instanceof String text
+                                    ? texts.computeIfAbsent(text, Table::asText)
+                                    : value == null ? "" : value);
+                }
+                csv.writeEndArray();
+            }
+
+            @Override
+            public void close() throws IOException {
+                csv.close();
+            }
+        };
+    }
+
+    /** With dictionaries, and not compressed: the codecs need native libraries. */
+    Rows<T> parquet(OutputStream out) throws IOException {
+        MessageType schema = new MessageType("table", types);
+        ParquetWriter<Group> parquet = ExampleParquetWriter.builder(new StreamFile(new CountingOutputStream(out)))
+                .withConf(new PlainParquetConfiguration())
+                .withType(schema)
+                .withRowGroupSize(ROW_GROUP)
+                .withDictionaryPageSize(1 << 15)
+                .build();
+        return new Rows<>() {
+            @Override
+            public void add(T row) throws IOException {
+                Group group = new SimpleGroup(schema);
+                for (int i = 0; i < cells.size(); i++) {
+                    Object value = cells.get(i).apply(row);
+                    if (value instanceof Double number) {
+                        group.add(i, number);
+                    } else if (value instanceof Long whole) {
+                        group.add(i, whole);
+                    } else if (value instanceof Boolean flag) {
+                        group.add(i, flag);
+                    } else if (value instanceof String text) {
+                        group.add(i, text);
+                    }
+                }
+                parquet.write(group);
+            }
+
+            @Override
+            public void close() throws IOException {
+                parquet.close();
+            }
+        };
+    }
+
+    private record StreamFile(CountingOutputStream out) implements OutputFile {
+        @Override
+        public PositionOutputStream create(long blockSize) {
+            return new DelegatingPositionOutputStream(out) {
+                @Override
+                public long getPos() {
+                    return out.getCount();
+                }
+            };
+        }
+
+        @Override
+        public PositionOutputStream createOrOverwrite(long blockSize) {
+            return create(blockSize);
+        }
+
+        @Override
+        public boolean supportsBlockSize() {
+            return false;
+        }
+
+        @Override
+        public long defaultBlockSize() {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.flowcut.activities.video;
+
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.IntUnaryOperator;
+
+/**
+ * When the frames of a whole video were taken, and what else measurements need of its index.
+ *
+ * @param isKnown false where the usual rate was assumed
+ * @param spans gives the frame of the {@link View} whose masks a frame has
+ * @param pixelAspect width over height of a pixel
+ */
+public record FrameClock(IntToDoubleFunction times, boolean isKnown, IntUnaryOperator spans, double pixelAspect) {
+    /** Of frames about which nothing is known. */
+    public static final FrameClock USUAL =
+            new FrameClock(frame -> frame / VideoIndex.USUAL_RATE, false, frame -> frame, 1);
+
+    public static FrameClock of(VideoInfo video, ArtifactStore store) {
+        IntToDoubleFunction times = VideoIndex.seconds(video, store);
+        int last = video.frames() - 1;
+        boolean known = times.applyAsDouble(last) != USUAL.seconds(last)
+                || VideoIndex.framesPerSecond(video, store).isPresent();
+        FrameClock clock =
+                new FrameClock(times, known, View.of(video, store)::at, VideoIndex.pixelAspect(video, store));
+        double interval = video.footage().frameInterval();
+        return interval > 0 ? clock.at(1 / interval) : clock;
+    }
+
+    /** The same with a constant number of frames a second. */
+    public FrameClock at(double rate) {
+        return new FrameClock(frame -> frame / rate, true, spans, pixelAspect);
+    }
+
+    /** Since the first frame of the video. */
+    public double seconds(int frame) {
+        return times.applyAsDouble(frame);
+    }
+
+    /** Whether two labelled frames got their masks from one image. */
+    public boolean share(int frame, int other) {
+        return spans.applyAsInt(frame) == spans.applyAsInt(other);
+    }
+}
