@@ -18,6 +18,7 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.ContactSheet;
 import io.flowcut.activities.output.MaskOverlay;
 import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.error.FlowCutException;
@@ -104,7 +105,15 @@ public record HtmlReport(
                 .replace("@@CSS@@", resource("player.css") + resource("report.css"))
                 .replace(
                         "@@SCRIPT@@",
-                        script("dom.js", "masks.js", "names.js", "zoom.js", "timeline.js", "player.js", "report.js"));
+                        script(
+                                "dom.js",
+                                "masks.js",
+                                "names.js",
+                                "zoom.js",
+                                "timeline.js",
+                                "player.js",
+                                "overview.js",
+                                "report.js"));
         int data = template.indexOf("@@DATA@@");
         writer.write(template, 0, data);
         JsonGenerator out = JSON.getFactory().createGenerator(writer);
@@ -144,9 +153,12 @@ public record HtmlReport(
                     List<Integer> images = VideoSection.spread(video.info().labelled(), imagesOfVideo);
                     List<Track> listed = VideoSection.listed(tracks.tracks(), images);
                     unlisted |= listed.size() < tracks.tracks().size();
+                    FrameClock clock = FrameClock.of(video.info(), store);
+                    Overview overview =
+                            Overview.of(tracks.tracks(), listed, video.info().labelled(), clock, shown);
                     try (FrameSource frames = opener.apply(video.info())) {
                         new VideoSection(video, listed, checked.apply(video.info()), View.of(video.info(), store), SIDE)
-                                .write(out, frames, images, earlier.of(tracks.videoId()));
+                                .write(out, frames, images, earlier.of(tracks.videoId()), overview);
                         if (number % ((shown + SHEET - 1) / SHEET) == 0) {
                             addTo(sheet, tracks, video.info().labelled(), frames, Math.max(1, SHEET / shown));
                         }

@@ -102,10 +102,12 @@ public final class VideoSection {
      *
      * @param known images that are there already, by frame
      */
-    void write(JsonGenerator out, FrameSource frames, List<Integer> images, Map<Integer, String> known)
+    void write(
+            JsonGenerator out, FrameSource frames, List<Integer> images, Map<Integer, String> known, Overview overview)
             throws IOException {
         out.writeStartObject();
         writeFacts(out, (info.frames() + MOST_STEPS - 1) / MOST_STEPS, Set.copyOf(images));
+        out.writeObjectField("overview", overview);
         int shown = images.size();
         out.writeArrayFieldStart("frames");
         Deque<CompletableFuture<String>> ahead = new ArrayDeque<>();

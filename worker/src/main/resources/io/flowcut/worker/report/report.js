@@ -1,8 +1,9 @@
 // The report: what a run was, and its videos in the player.
 import { element, find } from "./dom.js";
+import { showOverview } from "./overview.js";
 import { Player } from "./player.js";
 
-/** @import { Frame, Video } from "./player.js" */
+/** @import { ReportedVideo } from "./overview.js" */
 /**
  * @typedef {object} Run run.json
  * @property {string} name
@@ -22,7 +23,7 @@ import { Player } from "./player.js";
  * @property {Record<string, string>} digests
  */
 
-/** @type {{summary: Run, folder?: string, estimate?: string, videos: (Video & {frames: Frame[]})[], histogram: number[], notes: string[]}} */
+/** @type {{summary: Run, folder?: string, estimate?: string, videos: ReportedVideo[], histogram: number[], notes: string[]}} */
 const data = JSON.parse(find("#data").textContent ?? "");
 const run = data.summary;
 
@@ -142,10 +143,12 @@ function showVideos() {
       milliseconds: 120,
       load: async (wanted) => video.frames.find((frame) => frame.index === wanted),
     });
+    showOverview(video, player);
     const folder = quoted(data.folder ?? "");
     const single = data.videos.length > 1 ? ` --video ${quoted(video.id)}` : "";
     find("#export").hidden = !data.folder;
     find("#serve").textContent = `flowcut review ${folder} --serve`;
+    find("#table").textContent = `flowcut export ${folder} --format table --out tables`;
     find("#cvat").textContent = `flowcut export ${folder}${single} --format cvat --out ${quoted(video.id)}.zip`;
   };
   videos.onchange = () => show(videos.selectedIndex);

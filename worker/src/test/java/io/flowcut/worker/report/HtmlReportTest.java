@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
@@ -13,11 +15,14 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
@@ -31,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,17 +86,24 @@ class HtmlReportTest {
     }
 
     private VideoResult video(String id, int frames) throws Exception {
-        List<TrackMask> masks = java.util.stream.IntStream.range(0, frames)
+        List<TrackMask> masks = IntStream.range(0, frames)
                 .mapToObj(t -> new TrackMask(t, square(t % 50), 0.8))
                 .toList();
-        VideoTracks tracks = new VideoTracks(id, frames, WIDTH, HEIGHT, List.of(new Track(1, 0.8, masks)));
+        return video(id, frames, List.of(new Track(1, 0.8, masks)));
+    }
+
+    /** A file with 10 frames a second. */
+    private VideoResult video(String id, int frames, List<Track> all) {
+        VideoTracks tracks = new VideoTracks(id, frames, WIDTH, HEIGHT, all);
+        long[] stamps = LongStream.range(0, frames).toArray();
+        VideoIndex index = new VideoIndex.File(0, 0, 1, 10, stamps, new int[] {0}, true, null, false, 0);
         VideoInfo info = new VideoInfo(
                 new VideoSource(id, "/videos/" + id, Optional.empty()),
                 "0".repeat(64),
                 frames,
                 WIDTH,
                 HEIGHT,
-                any,
+                StoredJson.write(store, index),
                 List.of());
         ArtifactRef ref = JsonLines.store(store, tracks.tracks());
         return new VideoResult(info, any, ref, any, frames, 1, 0, List.of(), List.of(0, frames / 2), Optional.empty());
@@ -180,6 +193,34 @@ class HtmlReportTest {
         BufferedImage sheet = ImageIO.read(out.resolve("labels.png").toFile());
         assertThat(sheet.getWidth()).isGreaterThan(4 * 320);
         assertThat(sheet.getHeight()).isBetween(3 * 180, 4 * 180);
+    }
+
+    private static Track track(int id, IntStream frames) {
+        return new Track(
+                id, 0.8, frames.mapToObj(t -> new TrackMask(t, square(t), 0.8)).toList());
+    }
+
+    @Test
+    void pathsGoThroughTheCentroidsAndBreakAtGapsAndObjectsAreCountedOverTime() throws Exception {
+        List<VideoResult> videos =
+                List.of(video("walk", 8, List.of(track(1, IntStream.of(0, 1, 6)), track(2, IntStream.of(1)))));
+        Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
+                .write(out, summary("test", videos), videos, store);
+        JsonNode overview = data(page).at("/videos/0/overview");
+        assertThat(overview.at("/paths/0/pieces")).hasToString("[[100,300,120,300],[220,300]]");
+        assertThat(overview.findValuesAsText("most")).containsExactly("1", "2", "0", "0", "0", "0", "1", "0");
+        assertThat(overview.at("/counts/6/seconds").asDouble()).isEqualTo(0.6);
+    }
+
+    @Test
+    void theOverviewOfALongVideoIsSmallAndKeepsAMomentWithMoreObjects() throws Exception {
+        Rle square = square(0);
+        List<TrackMask> always = new ComputedList<>(200_000, t -> new TrackMask(t, square, 0.8));
+        List<Track> tracks = List.of(new Track(1, 0.8, always), track(2, IntStream.of(7)));
+        Overview overview = Overview.of(tracks, tracks, LabelledFrames.all(200_000), FrameClock.USUAL, 20);
+        assertThat(JSON.writeValueAsString(overview).length()).isLessThan(80_000);
+        assertThat(overview.counts().get(0).most()).isEqualTo(2);
+        assertThat(overview.paths().get(0).pieces()).hasSize(1);
     }
 
     @Test
