@@ -145,6 +145,8 @@ class TiffStackTest {
                     STACKS.resolve("with-thumbnail.tif"),
                     Files.createDirectories(folder.resolve("stills")).resolve(name + ".tif"));
         }
+        Files.copy(STACKS.resolve("plain_labels.tif"), folder.resolve("stacks/a_labels.tif"));
+        Files.copy(STACKS.resolve("cells/01_GT/SEG/man_seg002.tif"), folder.resolve("stills/a_cp_masks.tif"));
         TestData.copy(STACKS.resolve("cells"), folder);
         assertThat(resolve(folder, FootageConfig.DEFAULT))
                 .extracting(video ->

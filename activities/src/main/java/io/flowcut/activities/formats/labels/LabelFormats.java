@@ -97,6 +97,11 @@ final class LabelFormats {
         folder.fetch(fresh(".*\\.xml")).forEach(this::xml);
         text(folder.fetch(fresh("(?!.*/(man|res)_track\\.txt$).*\\.(txt|csv|tsv)")));
         fresh(".*/" + VocLabels.INSTANCES + "/.*\\.png").forEach(file -> add(LabelFormat.VOC, file));
+        // Cellpose puts its masks beside the frames.
+        if (found.keySet().stream().noneMatch(options::allows)) {
+            fresh(".*_cp_masks\\.png").forEach(file -> add(LabelFormat.PNG, file));
+            fresh(".*_cp_masks\\.tiff?").forEach(file -> add(LabelFormat.TIFF, file));
+        }
         masks(fresh(".*\\.png"));
         if (found.keySet().stream().noneMatch(options::allows)) {
             tiffs(fresh(".*\\.tiff?"));

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What lies in a folder, each list in natural order. Names that start with a dot are left out, and so is what this program
- * wrote.
+ * What lies in a folder, each list in natural order. Names that start with a dot are left out, and so are what this program
+ * wrote and the masks that Cellpose puts beside its images.
  *
  * @param pictures names of what looks like frames by its ending
  * @param videos names of what looks like video files by its ending
@@ -58,7 +58,7 @@ public record FolderListing(
         return entries.stream()
                 .filter(wanted)
                 .map(FolderListing::name)
-                .filter(name -> !name.startsWith(".") && !own.contains(name))
+                .filter(name -> !name.startsWith(".") && !own.contains(name) && !name.contains("_cp_masks."))
                 .sorted(new NaturalOrder())
                 .toList();
     }

@@ -128,10 +128,16 @@ final class FolderScan {
                 visit(member);
             }
         }
-        for (String name : others.videos()) {
-            addLater(folder.resolve(name), Location.stem(name));
-        }
         List<String> rest = new ArrayList<>(others.rest());
+        Set<String> named = Set.copyOf(others.videos());
+        for (String name : others.videos()) {
+            String labelled = name.replaceFirst("(?i)[-_](masks?|labels?)(?=\\.tiff?$)", "");
+            if (!labelled.equals(name) && named.contains(labelled)) {
+                rest.add(name);
+            } else {
+                addLater(folder.resolve(name), Location.stem(name));
+            }
+        }
         if (videos == before && !others.pictures().isEmpty()) {
             addLater(folder, nameOf(folder));
         } else {

@@ -274,11 +274,11 @@ class PromptReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"stilld.png, 300", "stilld_cp_masks.png, 0"})
+    @CsvSource({"deep/stilld.png, 300", "videos/gate/stilld_cp_masks.png, 0"})
     void aPngOfSixteenBitsHasIdentitiesUnlessCellposeWroteIt(String name, int id) throws IOException {
-        Files.write(job.file("deep/" + name, ""), PalettePng.encode(LabelMap.deep(80, 60, i -> i == 81 ? 300 : 0)));
+        Files.write(job.file(name, ""), PalettePng.encode(LabelMap.deep(80, 60, i -> i == 81 ? 300 : 0)));
 
-        assertThat(objects("deep")).containsExactly("3: " + id + " null 1,1 1x1 MASK");
+        assertThat(objects(name.replaceFirst("/[^/]*$", ""))).containsExactly("3: " + id + " null 1,1 1x1 MASK");
     }
 
     @Test
