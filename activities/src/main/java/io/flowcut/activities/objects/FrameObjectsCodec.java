@@ -3,6 +3,7 @@ package io.flowcut.activities.objects;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -15,11 +16,7 @@ public final class FrameObjectsCodec {
             .build();
 
     public byte[] encode(FrameObjects masks) {
-        try {
-            return JSON.writeValueAsBytes(masks);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("masks of frame " + masks.frame() + " cannot be written", e);
-        }
+        return Json.bytes(masks);
     }
 
     /** @throws FlowCutException of type BadInput when it is none */
@@ -30,10 +27,9 @@ public final class FrameObjectsCodec {
                 throw new FlowCutException(ErrorType.BAD_INPUT, "masks record: null");
             }
             return masks;
-        } catch (JsonProcessingException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, "masks record: " + e.getOriginalMessage(), e);
         } catch (IOException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, "masks record: " + e.getMessage(), e);
+            String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
+            throw new FlowCutException(ErrorType.BAD_INPUT, "masks record: " + cause, e);
         }
     }
 }

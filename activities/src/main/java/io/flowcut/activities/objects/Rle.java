@@ -361,20 +361,12 @@ public final class Rle {
 
     /** The mask in a larger frame, with its top left corner at a pixel of that. */
     public Rle placed(int left, int top, int newWidth, int newHeight) {
-        int[] counts = counts();
-        RunBuilder runs = new RunBuilder(counts.length + 2);
-        int written = 0;
-        for (int i = 0, at = 0; i < counts.length; at += counts[i++]) {
-            for (int pixel = at; i % 2 == 1 && pixel < at + counts[i]; ) {
-                int length = Math.min(at + counts[i] - pixel, height - pixel % height);
-                int start = (left + pixel / height) * newHeight + top + pixel % height;
-                runs.add(false, start - written);
-                runs.add(true, length);
-                written = start + length;
-                pixel += length;
-            }
-        }
-        runs.add(false, newWidth * newHeight - written);
+        RunBuilder runs = new RunBuilder(compressed.length());
+        forEachColumnRun((x, row, length) -> {
+            runs.add(false, (left + x) * newHeight + top + row - runs.pixels);
+            runs.add(true, length);
+        });
+        runs.add(false, newWidth * newHeight - runs.pixels);
         return new Rle(newWidth, newHeight, runs.toArray());
     }
 
@@ -575,6 +567,7 @@ public final class Rle {
     private static final class RunBuilder {
         private int[] runs;
         private int last;
+        private int pixels;
 
         RunBuilder(int expected) {
             runs = new int[Math.max(expected, 2)];
@@ -591,6 +584,7 @@ public final class Rle {
                 }
             }
             runs[last] += length;
+            pixels += length;
         }
 
         int[] toArray() {

@@ -102,11 +102,6 @@ final class FileFrames implements FrameSource {
     }
 
     @Override
-    public String name(int frame) {
-        return FrameSource.numbered(Objects.checkIndex(frame, index.frames()));
-    }
-
-    @Override
     public void close() {
         converter.close();
         decoders.leave(shared);

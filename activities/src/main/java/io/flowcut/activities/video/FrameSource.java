@@ -14,7 +14,9 @@ public interface FrameSource extends AutoCloseable {
     RgbImage read(int index);
 
     /** Name of a frame, for mask files: the input's file name without its ending, or the index with five digits. */
-    String name(int index);
+    default String name(int index) {
+        return numbered(index);
+    }
 
     /** The name of a frame that has none of its own. */
     static String numbered(int index) {

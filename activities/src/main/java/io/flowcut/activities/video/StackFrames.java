@@ -5,7 +5,6 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.ImageDecoder;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.image.Tiff;
-import java.util.Objects;
 
 /** Frames of a TIFF stack. Each is fetched when it is read, also from S3. */
 final class StackFrames implements FrameSource {
@@ -26,11 +25,6 @@ final class StackFrames implements FrameSource {
     public RgbImage read(int frame) {
         return decoder.decode(
                 tiff.read(index.pages()[frame], /* shown= */ true), index.bands(), index.reading(), longest);
-    }
-
-    @Override
-    public String name(int frame) {
-        return FrameSource.numbered(Objects.checkIndex(frame, index.frames()));
     }
 
     @Override

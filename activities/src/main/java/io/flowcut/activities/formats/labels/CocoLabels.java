@@ -127,11 +127,6 @@ final class CocoLabels implements LabelReader {
     }
 
     @Override
-    public LabelFormat format() {
-        return LabelFormat.COCO;
-    }
-
-    @Override
     public List<String> variant() {
         List<String> clauses = new ArrayList<>();
         if (crowds > 0) {

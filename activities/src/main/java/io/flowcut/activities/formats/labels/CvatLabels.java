@@ -43,11 +43,6 @@ final class CvatLabels implements LabelReader {
     }
 
     @Override
-    public LabelFormat format() {
-        return LabelFormat.CVAT;
-    }
-
-    @Override
     public List<String> variant() {
         return List.of(hasTracks ? "the keyframes of tracks" : "for images");
     }

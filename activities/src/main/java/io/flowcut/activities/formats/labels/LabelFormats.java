@@ -49,7 +49,7 @@ final class LabelFormats {
     }
 
     /** @throws FlowCutException of type BadInput when there are no labels, or labels of several formats */
-    List<LabelReader> readers() {
+    LabelFormat choose() {
         recognise();
         // Beside other labels, a zip is more likely their copy or the frames. CVAT's tasks come as either.
         List<LabelFile> zips = folder.matching(".*\\.zip");
@@ -57,7 +57,10 @@ final class LabelFormats {
             folder.unpack(zips);
             recognise();
         }
-        LabelFormat format = chosen();
+        return chosen();
+    }
+
+    List<LabelReader> readers(LabelFormat format) {
         List<LabelFile> files = found.getOrDefault(format, List.of());
         return switch (format) {
             case MOT -> List.of(mot(files));

@@ -14,18 +14,8 @@ import java.util.stream.Stream;
 /** Finds the images of labels where the tools that write them put them. */
 final class LabelImages {
     /** Where images lie, from the folder of a file that names them. A star is a split that the file's name ends with. */
-    private static final List<String> FOLDERS = List.of(
-            "",
-            "JPEGImages",
-            "*/JPEGImages",
-            "images/*",
-            "*",
-            "images",
-            "data",
-            "../images/*",
-            "../*",
-            "../images",
-            "..");
+    private static final List<String> FOLDERS =
+            List.of(". JPEGImages */JPEGImages images/* * images data ../images/* ../* ../images ..".split(" "));
 
     private static final Pattern LABEL_FOLDERS = Pattern.compile("(?i)labels|annotations|SegmentationObject");
     private static final List<String> IMAGE_FOLDERS = List.of("images", "JPEGImages", "Images");

@@ -94,11 +94,6 @@ final class LabelMeLabels implements LabelReader {
     }
 
     @Override
-    public LabelFormat format() {
-        return LabelFormat.LABELME;
-    }
-
-    @Override
     public List<String> variant() {
         if (isXml(files.get(0))) {
             return List.of("XML");

@@ -9,7 +9,6 @@ import java.util.OptionalInt;
  * it is made. What is malformed throws a {@link FlowCutException} of type BadInput that names the file and the place.
  */
 interface LabelReader {
-    LabelFormat format();
 
     /** What it has decided, as clauses. Where another reading is possible, a clause names the option for that. */
     default List<String> variant() {

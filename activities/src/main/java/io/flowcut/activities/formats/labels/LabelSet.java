@@ -20,6 +20,7 @@ public final class LabelSet {
     private final LabelFolder folder;
     private final ReadOptions options;
     private final StepProgress progress;
+    private final LabelFormat format;
     private final List<LabelReader> readers;
     private final LabelImages images;
     private final LabelSummary.Counter counter = new LabelSummary.Counter();
@@ -28,7 +29,9 @@ public final class LabelSet {
         this.folder = folder;
         this.options = options;
         this.progress = progress;
-        readers = new LabelFormats(folder, options, isVideo, progress).readers();
+        LabelFormats formats = new LabelFormats(folder, options, isVideo, progress);
+        format = formats.choose();
+        readers = formats.readers(format);
         images = new LabelImages(folder);
     }
 
@@ -59,7 +62,7 @@ public final class LabelSet {
     }
 
     public LabelFormat format() {
-        return readers.get(0).format();
+        return format;
     }
 
     /** The classes that the labels list, in their order; empty where they have no list. */

@@ -90,11 +90,6 @@ public final class MotLabels implements LabelReader {
     }
 
     @Override
-    public LabelFormat format() {
-        return LabelFormat.MOT;
-    }
-
-    @Override
     public List<String> variant() {
         return Stream.of(
                         layout.hasMasks() ? "MOTS" : layout.columns() + " columns",

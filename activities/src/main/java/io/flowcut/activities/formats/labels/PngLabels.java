@@ -172,11 +172,6 @@ final class PngLabels implements LabelReader {
     }
 
     @Override
-    public LabelFormat format() {
-        return format;
-    }
-
-    @Override
     public List<String> variant() {
         return unidentified ? List.of("the numbers of each image hold for it alone, as its name shows") : List.of();
     }

@@ -16,11 +16,6 @@ record VisLabels(LabelFile source, VisFile file) implements LabelReader {
     }
 
     @Override
-    public LabelFormat format() {
-        return LabelFormat.YTVIS;
-    }
-
-    @Override
     public List<String> classes() {
         return file.categories().values().stream().map(VisFile.Category::name).toList();
     }

@@ -62,11 +62,6 @@ final class VocLabels implements LabelReader {
     }
 
     @Override
-    public LabelFormat format() {
-        return LabelFormat.VOC;
-    }
-
-    @Override
     public List<String> variant() {
         return Stream.of(
                         annotations.isEmpty() ? "" : "pixels from " + origin,

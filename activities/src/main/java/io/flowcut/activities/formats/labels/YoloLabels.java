@@ -40,11 +40,6 @@ final class YoloLabels implements LabelReader {
     }
 
     @Override
-    public LabelFormat format() {
-        return LabelFormat.YOLO;
-    }
-
-    @Override
     public List<String> variant() {
         List<String> clauses = new ArrayList<>();
         if (layout.hasKeypoints()) {

@@ -7,6 +7,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import org.bytedeco.ffmpeg.avcodec.AVCodec;
 import org.bytedeco.ffmpeg.avcodec.AVCodecParameters;
@@ -31,59 +32,15 @@ import org.bytedeco.javacpp.PointerScope;
 @SuppressWarnings("try") // a PointerScope is opened for what it frees, not to be referred to
 public final class VideoContainer implements AutoCloseable {
     /** FFmpeg's names of what holds a video. Formats that name other files or addresses are not among them. */
-    private static final Set<String> KNOWN = Set.of(
+    private static final String KNOWN =
             // containers
-            "mov",
-            "mp4",
-            "matroska",
-            "webm",
-            "avi",
-            "mpegts",
-            "mpeg",
-            "flv",
-            "ogg",
-            "asf",
-            "mxf",
-            "gxf",
-            "nut",
-            "nuv",
-            "rm",
-            "swf",
-            "wtv",
-            "dv",
-            "ivf",
-            "pva",
-            "ty",
-            "dhav",
-            "cine",
-            "ser",
-            "yuv4mpegpipe",
-            "mpjpeg",
-            // animated images
-            "gif",
-            "apng",
-            "flic",
-            // raw streams
-            "h264",
-            "hevc",
-            "vvc",
-            "av1",
-            "obu",
-            "evc",
-            "m4v",
-            "mpegvideo",
-            "h261",
-            "h263",
-            "mjpeg",
-            "mjpeg_2000",
-            "vc1",
-            "vc1test",
-            "dirac",
-            "dnxhd",
-            "cavsvideo",
-            "avs2",
-            "avs3",
-            "apv");
+            "mov,mp4,matroska,webm,avi,mpegts,mpeg,flv,ogg,asf,mxf,gxf,nut,nuv,rm,swf,wtv,dv,ivf,pva,ty,dhav,cine,ser,"
+                    + "yuv4mpegpipe,mpjpeg,"
+                    // animated images
+                    + "gif,apng,flic,"
+                    // raw streams
+                    + "h264,hevc,vvc,av1,obu,evc,m4v,mpegvideo,h261,h263,mjpeg,mjpeg_2000,vc1,vc1test,dirac,dnxhd,"
+                    + "cavsvideo,avs2,avs3,apv";
 
     private final String file;
     private final AVFormatContext container;
@@ -117,7 +74,7 @@ public final class VideoContainer implements AutoCloseable {
 
     /** Whether a format is one that holds a video; {@code format} is FFmpeg's name, or several with commas. */
     public static boolean isKnown(String format) {
-        return Arrays.stream(format.split(",")).anyMatch(KNOWN::contains);
+        return Arrays.stream(format.split(",")).anyMatch(List.of(KNOWN.split(","))::contains);
     }
 
     /** Whether a file on this machine holds a video, and not sound alone. */
@@ -146,7 +103,7 @@ public final class VideoContainer implements AutoCloseable {
         try (PointerScope scope = new PointerScope()) {
             AVDictionary options = new AVDictionary(null);
             avutil.av_dict_set(options, "protocol_whitelist", "file", 0);
-            avutil.av_dict_set(options, "format_whitelist", String.join(",", KNOWN), 0);
+            avutil.av_dict_set(options, "format_whitelist", KNOWN, 0);
             // The search for stream information decodes every stream, also sound and covers. Nested demuxers inherit
             // the lists.
             avutil.av_dict_set(options, "codec_whitelist", codecs.decoders(), 0);

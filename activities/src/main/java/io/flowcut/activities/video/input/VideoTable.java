@@ -26,19 +26,8 @@ final class VideoTable {
     private static final Logger LOG = LoggerFactory.getLogger(VideoTable.class);
 
     /** Headings of the column of videos, the most telling first. */
-    private static final List<String> VIDEOS = List.of(
-            "uri",
-            "url",
-            "path",
-            "filepath",
-            "videopath",
-            "file",
-            "filename",
-            "videofile",
-            "video",
-            "videos",
-            "clip",
-            "folder");
+    private static final List<String> VIDEOS =
+            List.of("uri url path filepath videopath file filename videofile video videos clip folder".split(" "));
 
     private static final String ID = "videoid";
     private static final String PROMPTS = "prompts";
