@@ -13,6 +13,7 @@ import io.flowcut.activities.models.mask2former.Mask2Former;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.activities.models.scene.Scene;
 import io.flowcut.activities.models.siglip.Siglip;
 import io.flowcut.activities.models.solo.Solo;
 import io.flowcut.activities.models.store.ModelCache;
@@ -40,8 +41,9 @@ public final class Architectures {
             Detr.ARCHITECTURE,
             FusionNetwork.ARCHITECTURE);
 
-    /** Those that FlowCut trains. A model folder is of the first one whose file it holds. */
-    public static final List<Trainable> TRAINABLE = List.of(new Solo(), new Mask2Former(DjlVideoMaskModel::load));
+    /** Those that FlowCut trains. A model folder is of one whose file it holds. */
+    public static final List<Trainable> TRAINABLE =
+            List.of(new Solo(), new Scene(), new Mask2Former(DjlVideoMaskModel::load));
 
     private Architectures() {}
 

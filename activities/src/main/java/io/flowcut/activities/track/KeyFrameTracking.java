@@ -42,6 +42,7 @@ final class KeyFrameTracking {
     private final MaskSpill spill;
     private final TrackBuilder builder;
     private final boolean prompts;
+    private final boolean disjoint;
 
     /** The objects whose identities the user gave, which need no matching. */
     private final TrackSheet given;
@@ -68,6 +69,7 @@ final class KeyFrameTracking {
         this.spill = spill;
         builder = new TrackBuilder(config, rules, spill);
         prompts = rules.prompts();
+        disjoint = rules.individuals();
         given = new TrackSheet(spill);
     }
 
@@ -101,7 +103,7 @@ final class KeyFrameTracking {
             Optional<FlowField> forward = FlowPath.chain(
                     since.stream().map(motion -> motion.flow().forward()).toList());
             List<FrameObject> open = new ArrayList<>();
-            for (FrameObject object : prompts ? waiting.objects() : distinct(waiting.objects())) {
+            for (FrameObject object : prompts || disjoint ? waiting.objects() : distinct(waiting.objects())) {
                 if (Identity.isGiven(object.identity())) {
                     String name = object.category();
                     given.add(

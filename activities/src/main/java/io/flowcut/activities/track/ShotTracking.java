@@ -7,6 +7,7 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.FrameObjectsCodec;
 import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
@@ -36,6 +37,9 @@ final class ShotTracking implements AutoCloseable {
 
     private final SegmentBuilder segments;
     private final List<Track> found = new ArrayList<>();
+
+    /** The tracks of each shot in which objects may divide, under the numbers that their parents refer to. */
+    private final List<List<Track>> families = new ArrayList<>();
 
     /** The tracks whose identities the user gave. They go on from shot to shot. */
     private final TrackSheet given;
@@ -88,7 +92,7 @@ final class ShotTracking implements AutoCloseable {
             tracks.add(track.numbered(id));
         }
         tracks.sort(Comparator.comparingInt(Track::id));
-        return tracks;
+        return families.isEmpty() ? tracks : Lineage.carry(tracks, families);
     }
 
     private List<Track> fromAllFrames(FrameRange shot, StepProgress progress) {
@@ -135,6 +139,14 @@ final class ShotTracking implements AutoCloseable {
             return motionsAgain.next();
         });
 
+        if (rules.individuals()) {
+            List<Track> related = Divisions.process(tracks, spill, () -> filled.finished(0)).stream()
+                    .flatMap(track -> view.inWhole(track, shot.first(), spill).stream())
+                    .toList();
+            found.addAll(related);
+            families.add(related);
+            return;
+        }
         for (Track track : tracks) {
             view.inWhole(track, shot.first(), spill).ifPresent(whole -> {
                 if (tracking.isGiven(track)) {

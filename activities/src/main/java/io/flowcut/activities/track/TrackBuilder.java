@@ -1,5 +1,6 @@
 package io.flowcut.activities.track;
 
+import com.google.common.collect.Maps;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowField;
@@ -8,18 +9,21 @@ import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.track.Tracklet.Sighting;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -40,6 +44,9 @@ public final class TrackBuilder {
     /** IoU that a mask and a tracklet's last mask, carried along the flow, must exceed; the flow falls behind what is fast. */
     private static final double MIN_IOU = 0.15;
 
+    /** The factor of the score of a mask that was divided among individuals. */
+    private static final double MERGED = 0.7;
+
     /** Frames from one settling to the next. */
     private static final int WINDOW = 1000;
 
@@ -54,7 +61,7 @@ public final class TrackBuilder {
     private final MatchingConfig config;
     private final int power;
     private final boolean joinsParts;
-    private final boolean rigid;
+    private final TrackingRules rules;
     private final List<Tracklet> tracklets = new ArrayList<>();
     /** The tracklets that go on, with where they are, or are expected. */
     private final Map<Tracklet, Footprint> live = new LinkedHashMap<>();
@@ -75,7 +82,7 @@ public final class TrackBuilder {
         this.config = config;
         joinsParts = rules.joinsParts() && config.relinkGap() > 0;
         power = rules.scorePower();
-        rigid = rules.keyFrames();
+        this.rules = rules;
     }
 
     /**
@@ -105,13 +112,16 @@ public final class TrackBuilder {
         List<FrameObject> found = new ArrayList<>();
         List<Footprint> cells = new ArrayList<>();
         for (FrameObject mask : masks.objects()) {
-            Footprint one = rigid ? RigidMask.of(mask, columns, back) : GridMask.of(mask.mask(), columns, rows);
+            Footprint one = rules.individuals()
+                    ? new MovingMask(mask, columns)
+                    : rules.keyFrames() ? RigidMask.of(mask, columns, back) : GridMask.of(mask.mask(), columns, rows);
             if (one.area() > 0) {
                 found.add(mask);
                 cells.add(one);
             }
         }
         Map<Integer, Tracklet> owners = owners(found, cells);
+        Set<Integer> shared = rules.individuals() ? divideMerged(found, cells, owners, columns) : Set.of();
         for (int i = 0; i < found.size(); i++) {
             Tracklet owner = owners.get(i);
             if (owner == null) {
@@ -125,6 +135,9 @@ public final class TrackBuilder {
             }
             Footprint expected = live.get(owner);
             double stability = expected != null ? expected.likeness(cells.get(i)) : frames == 0 ? 1 : 0;
+            if (expected != null) {
+                cells.get(i).follow(expected, shared.contains(i));
+            }
             owner.see(Sighting.of(frames, found.get(i), cells.get(i), stability));
             owner.vote(found.get(i));
             live.put(owner, cells.get(i));
@@ -135,6 +148,49 @@ public final class TrackBuilder {
             link(frames - WATCHED);
             settle(frames - reach);
         }
+    }
+
+    /** Divides each mask in which lost individuals hide among them and its owner. The parts are added to the arguments, and their indices returned. */
+    private Set<Integer> divideMerged(
+            List<FrameObject> found, List<Footprint> cells, Map<Integer, Tracklet> owners, int columns) {
+        Map<Tracklet, MovingMask> expected = Maps.transformValues(live, MovingMask.class::cast);
+        List<Tracklet> lost = new ArrayList<>(live.keySet());
+        lost.removeAll(new HashSet<>(owners.values()));
+        Set<Integer> shared = new HashSet<>();
+        new TreeMap<>(owners).forEach((index, owner) -> {
+            FrameObject whole = found.get(index);
+            List<Tracklet> inside = new ArrayList<>(List.of(owner));
+            MovingMask first = Objects.requireNonNull(expected.get(owner));
+            lost.stream()
+                    .filter(one -> Objects.requireNonNull(expected.get(one)).hidesIn(whole.mask(), first))
+                    .forEach(inside::add);
+            List<Rle> parts = inside.size() < 2
+                    ? List.of()
+                    : TrackCombination.divide(
+                            whole.mask(),
+                            inside.stream()
+                                    .map(expected::get)
+                                    .map(MovingMask::expected)
+                                    .toList());
+            if (parts.stream().anyMatch(part -> part.area() == 0)) {
+                return;
+            }
+            for (int i = 0; i < parts.size(); i++) {
+                FrameObject part = new FrameObject(parts.get(i), MERGED * whole.score())
+                        .with(null, whole.category(), whole.embedding());
+                int at = i == 0 ? index : found.size();
+                if (i > 0) {
+                    found.add(part);
+                    cells.add(first);
+                }
+                found.set(at, part);
+                cells.set(at, new MovingMask(part, columns));
+                owners.put(at, inside.get(i));
+                lost.remove(inside.get(i));
+                shared.add(at);
+            }
+        });
+        return shared;
     }
 
     /** Joins what belongs together among the tracklets that began before a frame. */
@@ -185,11 +241,12 @@ public final class TrackBuilder {
         }
         List<Tracklet> open = List.copyOf(live.keySet());
         List<Footprint> expected = List.copyOf(live.values());
+        Set<Tracklet> taken = new HashSet<>(owners.values());
         double[][] cost = new double[open.size()][masks.size()];
         for (int i = 0; i < cost.length; i++) {
             for (int j = 0; j < cost[i].length; j++) {
                 boolean free = !owners.containsKey(j)
-                        && !owners.containsValue(open.get(i))
+                        && !taken.contains(open.get(i))
                         && open.get(i).mayBe(found.get(j).identity());
                 cost[i][j] = free ? 1 - expected.get(i).likeness(masks.get(j)) : 1;
             }

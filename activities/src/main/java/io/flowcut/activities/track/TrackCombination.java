@@ -189,7 +189,7 @@ public final class TrackCombination {
     }
 
     /** Each pixel of a mask goes to the nearest of its parts. */
-    private static List<Rle> divide(Rle whole, List<Rle> parts) {
+    static List<Rle> divide(Rle whole, List<Rle> parts) {
         BoxedMask mask = BoxedMask.of(whole);
         float reach = (float) (REACH * Math.sqrt((double) whole.area()));
         // The edge of the plane counts as a part, so it is kept out of reach.

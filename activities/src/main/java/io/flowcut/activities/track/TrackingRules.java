@@ -12,6 +12,7 @@ public record TrackingRules(Input input, int scorePower, boolean joinsParts) {
     public static final TrackingRules EVERY_FRAME = new TrackingRules(Input.EVERY_FRAME, 1, false);
     public static final TrackingRules IDENTIFIED = new TrackingRules(Input.IDENTIFIED, 1, false);
     public static final TrackingRules KEY_FRAMES = new TrackingRules(Input.KEY_FRAMES, 1, false);
+    public static final TrackingRules INDIVIDUALS = new TrackingRules(Input.INDIVIDUALS, 1, false);
     public static final TrackingRules PROMPTS = new TrackingRules(Input.PROMPTS, 1, false);
 
     /** What the tracker gets. */
@@ -23,7 +24,9 @@ public record TrackingRules(Input input, int scorePower, boolean joinsParts) {
         /** Masks that may overlap, in some frames. The tracker fills the frames between them. */
         KEY_FRAMES,
         /** The same from a person, so that none is left out. */
-        PROMPTS
+        PROMPTS,
+        /** Disjoint masks with every frame as a key frame, of objects that look alike, touch and may divide. */
+        INDIVIDUALS
     }
 
     public TrackingRules joiningParts() {
@@ -35,7 +38,11 @@ public record TrackingRules(Input input, int scorePower, boolean joinsParts) {
     }
 
     public boolean keyFrames() {
-        return input == Input.KEY_FRAMES || prompts();
+        return input == Input.KEY_FRAMES || prompts() || individuals();
+    }
+
+    public boolean individuals() {
+        return input == Input.INDIVIDUALS;
     }
 
     public boolean prompts() {

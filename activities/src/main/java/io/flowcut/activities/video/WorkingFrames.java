@@ -43,12 +43,18 @@ public final class WorkingFrames {
         return isLarge(video) ? open(video, storage) : VideoIndex.open(video, storage, longest);
     }
 
+    /** The size at which frames of a size are worked on. */
+    public static FrameSize size(int width, int height) {
+        FrameSize size = new FrameSize(width, height);
+        return Math.max(width, height) > LARGEST ? size.within(REDUCED) : size;
+    }
+
     /** The video with the size of the frames that are worked on. */
     public static VideoInfo of(VideoInfo video) {
         if (!isLarge(video)) {
             return video;
         }
-        FrameSize size = new FrameSize(video.width(), video.height()).within(REDUCED);
+        FrameSize size = size(video.width(), video.height());
         return new VideoInfo(
                 video.source(),
                 video.digest(),

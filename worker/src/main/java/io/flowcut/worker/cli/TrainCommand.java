@@ -64,7 +64,7 @@ final class TrainCommand extends BaseCommand {
             names = "--preset",
             paramLabel = "PRESET",
             description =
-                    "The model: dinov2 (the default), tiny (small and convolutional) or r50 (the paper's, for a GPU)."
+                    "The model: dinov2 (the default), scene (from a few frames, in minutes), tiny (small and convolutional) or r50 (the paper's, for a GPU)."
                             + " Other settings override the preset.")
     private Preset.Training preset = Preset.Training.DINOV2;
 

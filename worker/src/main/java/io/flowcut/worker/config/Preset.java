@@ -59,21 +59,41 @@ public enum Preset {
         /** A small convolutional model that sees optical flow as well. */
         TINY,
         /** The paper's model: ResNet-50, 100 queries, 9 layers, deformable attention; for a GPU. */
-        R50;
+        R50,
+        /** A small U-Net that learns one scene from a few labelled frames. */
+        SCENE;
 
         private static final String BACKBONE = "network.backbone";
 
-        /** Given settings on top of what suits their backbone: a convolutional one needs those of {@link #TINY}. */
+        /** Given settings on top of what suits their backbone: a residual one needs those of {@link #TINY}. Learning from prompts takes {@link #SCENE}. */
         static Map<String, Object> forBackbone(Map<String, Object> given) {
-            boolean dinov2 = given.getOrDefault(BACKBONE, NetworkConfig.DINOV2).equals(NetworkConfig.DINOV2);
-            Map<String, Object> settings = (dinov2 ? DINOV2 : TINY).settings();
+            boolean learns = Boolean.parseBoolean(String.valueOf(given.get("prompts.learn")));
+            Object backbone = given.getOrDefault(BACKBONE, learns ? NetworkConfig.SCENE : NetworkConfig.DINOV2);
+            Training preset = backbone.equals(NetworkConfig.DINOV2)
+                    ? DINOV2
+                    : backbone.equals(NetworkConfig.SCENE) ? SCENE : TINY;
+            Map<String, Object> settings = preset.settings();
             settings.putAll(given);
             return settings;
         }
 
         public Map<String, Object> settings() {
             Map<String, Object> settings = new LinkedHashMap<>();
-            if (this != DINOV2) {
+            if (this == SCENE) {
+                settings.put(BACKBONE, NetworkConfig.SCENE);
+                settings.put("network.head", "");
+
+                settings.put("network.height", 96);
+                settings.put("network.width", 96);
+                settings.put("network.channels", 16);
+                settings.put("network.queries", 1000);
+                settings.put("training.steps", 3000);
+                settings.put("training.batch", 4);
+                settings.put("training.learningRate", 6e-3);
+                settings.put("training.clipNorm", 2.0);
+                settings.put("training.checkpointSteps", 250);
+                settings.put("training.logSteps", 25);
+            } else if (this != DINOV2) {
                 settings.put(BACKBONE, "tiny");
                 settings.put("network.head", "");
                 settings.put("network.height", 96);

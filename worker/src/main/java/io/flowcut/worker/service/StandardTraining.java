@@ -62,7 +62,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     @Override
     public TrainingSession session(TrainingConfig config, ClipSource clips) {
         ComputeDevice device = device(config);
-        Learner learner = architecture(config.network()).learner(config, clips, runtime(config), storage.scratch());
+        Learner learner = architecture(config.network()).learner(config, clips, runtime(config), storage);
         return DjlTrainingSession.open(engines, config.loop(), learner, device);
     }
 
@@ -77,7 +77,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     public Optional<String> digestOfWeights(NetworkConfig network) {
         return Optional.of(network.weights())
                 .filter(weights -> !weights.isEmpty())
-                .map(weights -> architecture(network).digestOfWeights(weights, models.open()));
+                .map(weights -> architecture(network).digestOfWeights(weights, models.open(), storage.files()));
     }
 
     private ModelRuntime runtime(TrainingConfig config) {

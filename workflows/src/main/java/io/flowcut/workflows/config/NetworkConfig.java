@@ -26,14 +26,14 @@ public record NetworkConfig(
         @Setting(
                 value =
                         "backbone of the model: a frozen DINOv2, or a convolutional network that is trained as well; tiny = a"
-                                + " residual network of 4 stages with one block each",
-                oneOf = {"dinov2", "tiny", "resnet18", "resnet50"})
+                                + " residual network of 4 stages with one block each; scene = a small U-Net that learns one scene from a few frames",
+                oneOf = {"dinov2", "tiny", "resnet18", "resnet50", "scene"})
         String backbone,
 
         @Setting(
                 value =
                         "weights of the backbone: a name in the model cache or on the hub, or a model folder; empty = the"
-                                + " DINOv2 that ships with FlowCut, or random weights for a convolutional backbone",
+                                + " DINOv2 that ships with FlowCut, or random weights for a convolutional backbone; for scene, an earlier model to start from",
                 form = Settings.Form.MODEL_OR_EMPTY)
         String weights,
 
@@ -66,18 +66,30 @@ public record NetworkConfig(
                                 + " fits the backbone; random = from random weights; empty = a smaller one that predicts no boxes",
                 form = Settings.Form.HEAD)
         @Added
-        String head)
+        String head,
+
+        @Setting(
+                value =
+                        "for the backbone scene: frames are resized so that a usual object is about this many pixels across; 0 = 32",
+                min = 0,
+                max = 256)
+        @Added
+        int objectSize)
         implements Strict {
     public static final String DINOV2 = "dinov2";
 
     public static final String SCENE = "scene";
     public static final String PRETRAINED = "pretrained";
 
+    private static final int OBJECT_SIZE = 32;
+
     public static final NetworkConfig DEFAULT =
-            new NetworkConfig(DINOV2, "", 256, 448, 128, 0, 100, 0, 0, false, 0, false, false, false, PRETRAINED);
+            new NetworkConfig(DINOV2, "", 256, 448, 128, 0, 100, 0, 0, false, 0, false, false, false, PRETRAINED, 0);
 
     public NetworkConfig {
         head = Objects.requireNonNullElse(head, "");
+        // Never 0 for a scene: this field makes workers that do not know that backbone leave the job to newer ones.
+        objectSize = backbone.equals(SCENE) && objectSize == 0 ? OBJECT_SIZE : objectSize;
     }
 
     /** Whether the head predicts a box for each mask, which lets it separate small neighbours and work at any size. */
@@ -90,7 +102,15 @@ public record NetworkConfig(
         return Settings.with(this, Map.of("height", newHeight, "width", newWidth));
     }
 
-    /** Whether it is a head on DINOv2, which sees single frames. Otherwise it is a Mask2Former, which sees clips. */
+    /** Whether it sees single frames, and is exported as an ONNX file. Otherwise it is a Mask2Former, which sees clips. */
+    public boolean exportsGraph() {
+        return onDinov2() || ofScene();
+    }
+
+    public boolean ofScene() {
+        return backbone.equals(SCENE);
+    }
+
     public boolean onDinov2() {
         return backbone.equals(DINOV2);
     }

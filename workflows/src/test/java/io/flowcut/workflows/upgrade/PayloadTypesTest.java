@@ -169,9 +169,21 @@ public class PayloadTypesTest {
 
     @Test
     void whatAReleaseKnowsKeepsItsNameTypeAndWords() throws IOException {
-        assertThat(today())
+        Map<String, String> today = today();
+        // This word never comes without an added field, as the next test shows.
+        today.computeIfPresent("NetworkConfig.backbone", (name, words) -> words.replace(" " + NetworkConfig.SCENE, ""));
+        assertThat(today)
                 .as("an older worker would misread it; a new word or parameter goes into a new @Added field")
                 .containsAllEntriesOf(released());
+    }
+
+    @Test
+    void theBackboneSceneAlwaysComesWithAFieldThatOlderWorkersRefuse() {
+        NetworkConfig scene =
+                Settings.with(NetworkConfig.DEFAULT, Map.of("backbone", NetworkConfig.SCENE, "objectSize", 0));
+        assertThat(new ObjectMapper().valueToTree(scene).has("objectSize")).isTrue();
+        assertThat(new ObjectMapper().valueToTree(NetworkConfig.DEFAULT).has("objectSize"))
+                .isFalse();
     }
 
     @Test

@@ -66,6 +66,16 @@ public final class EngineArrays {
         }
     }
 
+    /** Copies numbers into an array of their shape, without gradients. */
+    public static void set(NDArray array, Tensor values) {
+        Pass.withoutGradients(() -> {
+            try (NDArray shared = array.getManager().create(values.values(), array.getShape())) {
+                array.set(new NDIndex("..."), shared);
+            }
+            return array;
+        });
+    }
+
     /** A copy of an array of FLOAT32. */
     public static Tensor tensor(NDArray array) {
         return new Tensor(array.getShape().getShape(), array.toFloatArray());

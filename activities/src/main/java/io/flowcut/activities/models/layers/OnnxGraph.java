@@ -243,6 +243,10 @@ public final class OnnxGraph {
             return cast(TensorProto.DataType.FLOAT);
         }
 
+        public Value toIntegers() {
+            return cast(TensorProto.DataType.INT64);
+        }
+
         /** The matrix product of two tensors of small whole numbers, such as masks. On a CPU it is several times as fast in bytes. */
         public Value integerProduct(Value other) {
             return cast(TensorProto.DataType.UINT8)
@@ -297,8 +301,22 @@ public final class OnnxGraph {
 
         /** Images (N, C, H, W) at another size: bilinear, with antialiasing. */
         public Value resize(int height, int width) {
+            return resize(integers(height, width));
+        }
+
+        /** Images (N, C, H, W) with each pixel repeated as a square of four. */
+        public Value doubled() {
+            return apply(
+                    "Resize",
+                    Map.of("mode", "nearest", "coordinate_transformation_mode", "asymmetric", "nearest_mode", "floor"),
+                    new Value(""),
+                    constant(new Tensor(new long[] {4}, new float[] {1, 1, 2, 2})));
+        }
+
+        /** Resizes to a height and a width that the graph computes. */
+        public Value resize(Value size) {
             Value absent = new Value("");
-            Value sizes = lengths(0, 2).concat(0, integers(height, width));
+            Value sizes = lengths(0, 2).concat(0, size);
             return apply("Resize", Map.of("mode", "linear", "antialias", 1), absent, absent, sizes);
         }
     }

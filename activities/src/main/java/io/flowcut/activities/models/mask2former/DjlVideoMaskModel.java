@@ -39,7 +39,7 @@ public final class DjlVideoMaskModel implements VideoMaskModel {
      */
     public static DjlVideoMaskModel load(Path folder, Placement placement) {
         ModelDescription description = ModelDescription.read(folder);
-        if (description.network().onDinov2()) {
+        if (description.network().exportsGraph()) {
             throw missingModel(
                     folder, "no " + ModelDescription.GRAPH + "; copy the whole folder that flowcut train wrote");
         }

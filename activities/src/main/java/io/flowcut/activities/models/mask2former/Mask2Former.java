@@ -2,8 +2,9 @@ package io.flowcut.activities.models.mask2former;
 
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
-import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -34,11 +35,11 @@ public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) im
 
     @Override
     public boolean trains(NetworkConfig network) {
-        return !network.onDinov2();
+        return !network.exportsGraph();
     }
 
     @Override
-    public Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Scratch scratch) {
+    public Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Storage storage) {
         try (runtime) {
             return new Mask2FormerLearner(
                     config, clips, backbone(config.network().weights(), runtime.cache()));
@@ -59,7 +60,7 @@ public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) im
     }
 
     @Override
-    public String digestOfWeights(String weights, ModelCache cache) {
+    public String digestOfWeights(String weights, ModelCache cache, FileSystem files) {
         try {
             return Sha256.of(backbone(weights, cache).orElseThrow());
         } catch (IOException e) {

@@ -8,24 +8,43 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Graph;
+import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.InstanceModel.Summary;
+import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.video.VideoInfo;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trained model that is one ONNX graph, as {@link SoloGraph} writes it. It sees single frames.
+ * A trained model that is one ONNX graph, whose outputs are the scores, masks and classes of instances. It sees single frames.
  */
-record FrameModel(Summary summary, int height, int width, Network<Graph> network) implements InstanceModel {
+public record FrameModel(Summary summary, int height, int width, Network<Graph> network, Masks masks)
+        implements InstanceModel {
+
+    /** Reads the masks of one kind of graph. */
+    public interface Masks {
+        /** The disjoint masks of one frame of a batch at a size, by the indices of their instances in the batch. */
+        Map<Integer, FrameObject> of(List<Tensor> outputs, int frame, double minScore, int width, int height);
+    }
+
+    /** Loads the graph of a model folder, which may go afterwards. */
+    public static FrameModel open(String name, Path folder, Summary summary, ModelRuntime runtime, Masks masks) {
+        NetworkConfig sizes = ModelDescription.read(folder).network();
+        Network<Graph> network = runtime.network(name, folder.resolve(ModelDescription.GRAPH));
+        return new FrameModel(summary, sizes.height(), sizes.width(), network, masks);
+    }
 
     @Override
     public Optional<ObjectnessNetwork> objectness() {
@@ -43,20 +62,9 @@ record FrameModel(Summary summary, int height, int width, Network<Graph> network
         byte[] pixels = Bytes.concat(frames.stream().map(RgbImage::pixels).toArray(byte[][]::new));
         List<Tensor> outputs = network.run(
                 frames.size() + " frames", graph -> graph.run(pixels, frames.size(), first.height(), first.width(), 3));
-        Tensor masks = outputs.get(1);
-
-        if (summary.finalMasks()) {
-            // The graph multiplies objectness by a box's IoU. Thresholds expect the scale of either (as in FCOS, Tian
-            // et al. 2019).
-            float[] scores = outputs.get(0).values();
-            for (int i = 0; i < scores.length; i++) {
-                scores[i] = (float) Math.sqrt(scores[i]);
-            }
-        }
-        MaskLogits logits = new MaskLogits(outputs.get(0), masks.values(), masks.length(2), masks.length(3));
         float[] classes = outputs.get(2).values();
         return IntStream.range(0, frames.size())
-                .mapToObj(frame -> logits.masks(frame, minScore, maskWidth, maskHeight).entrySet().stream()
+                .mapToObj(frame -> masks.of(outputs, frame, minScore, maskWidth, maskHeight).entrySet().stream()
                         .map(one -> one.getValue().with(null, className(classes, one.getKey()), null))
                         .toList())
                 .toList();

@@ -6,6 +6,7 @@ import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,6 +20,19 @@ import java.util.TreeMap;
 record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
     /** A score of 1 would say that a person checked the mask. */
     private static final double HIGHEST_SCORE = 0.999;
+
+    /**
+     * @param withBoxes whether the graph multiplies objectness by a box's IoU. Thresholds expect the scale of either (as in FCOS, Tian et al. 2019)
+     */
+    static MaskLogits of(List<Tensor> outputs, boolean withBoxes) {
+        float[] scores = outputs.get(0).values().clone();
+        for (int i = 0; withBoxes && i < scores.length; i++) {
+            scores[i] = (float) Math.sqrt(scores[i]);
+        }
+        Tensor masks = outputs.get(1);
+        return new MaskLogits(
+                new Tensor(outputs.get(0).shape(), scores), masks.values(), masks.length(2), masks.length(3));
+    }
 
     /**
      * The disjoint masks of a frame at a size, by the indices of their instances in the batch. Where masks overlap, a pixel goes to the

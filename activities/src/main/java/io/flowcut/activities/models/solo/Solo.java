@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.solo;
 
-import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ComputeDevice;
@@ -27,12 +28,12 @@ public final class Solo implements Trainable {
     }
 
     @Override
-    public Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Scratch scratch) {
+    public Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Storage storage) {
         return new SoloLearner(
                 config,
                 clips,
                 new TokenEncoder(config.network(), backbone(config.network().weights(), runtime), runtime),
-                scratch);
+                storage.scratch());
     }
 
     private static FrozenBackbone backbone(String weights, ModelRuntime runtime) {
@@ -53,7 +54,7 @@ public final class Solo implements Trainable {
     }
 
     @Override
-    public String digestOfWeights(String weights, ModelCache cache) {
+    public String digestOfWeights(String weights, ModelCache cache, FileSystem files) {
         return folder(weights, cache).digest();
     }
 
@@ -81,7 +82,12 @@ public final class Solo implements Trainable {
             InstanceModel.Summary summary,
             ModelRuntime runtime,
             ObjectnessNetwork objectness) {
-        NetworkConfig sizes = ModelDescription.read(folder).network();
-        return new FrameModel(summary, sizes.height(), sizes.width(), runtime.network(name, folder.resolve(file())));
+        return FrameModel.open(
+                name,
+                folder,
+                summary,
+                runtime,
+                (outputs, frame, minScore, width, height) ->
+                        MaskLogits.of(outputs, summary.finalMasks()).masks(frame, minScore, width, height));
     }
 }

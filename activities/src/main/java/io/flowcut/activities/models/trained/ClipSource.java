@@ -35,6 +35,16 @@ public interface ClipSource extends AutoCloseable {
      */
     TrainingClip clip(long position);
 
+    /** At most so many frames with labels or negatives, for a learner that makes its own crops. The most instructive come first, and the first has objects. */
+    default List<WholeFrame> labelledFrames(int most) {
+        throw new IllegalStateException("this source has no whole frames");
+    }
+
+    /** At most so many frames from all over the videos, without their labels. */
+    default List<WholeFrame> unlabelledFrames(int most) {
+        return List.of();
+    }
+
     @Override
     void close();
 

@@ -18,8 +18,13 @@ public interface InstanceModel extends AutoCloseable {
      * @param digest SHA-256 over its files
      * @param classes the names of the classes that its objects may have
      * @param finalMasks whether its masks are tracked from key frames, without a CRF
+     * @param ofScene whether it knows one scene, and is fast enough for every frame
      */
-    record Summary(String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks) {}
+    record Summary(String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks, boolean ofScene) {
+        public Summary(String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks) {
+            this(digest, seesSingleFrames, classes, finalMasks, false);
+        }
+    }
 
     /**
      * Takes the frames of one video through the model.

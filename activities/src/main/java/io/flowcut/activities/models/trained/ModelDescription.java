@@ -25,7 +25,8 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ModelDescription(
         int format,
-        NetworkConfig network,
+        // The graph has the scale. Without this field, earlier releases come as far as refusing the format.
+        @JsonIgnoreProperties("objectSize") NetworkConfig network,
         int clipFrames,
         String input,
         String look,
@@ -38,7 +39,7 @@ public record ModelDescription(
     /** Name of the weights in a model folder. */
     public static final String WEIGHTS = "model.safetensors";
 
-    /** Name of the whole network in the folder of a model on DINOv2. */
+    /** Name of the whole network in the folder of a model that is a graph. */
     public static final String GRAPH = "model.onnx";
 
     /** Of a model that is its weights. */
@@ -46,6 +47,9 @@ public record ModelDescription(
 
     /** Of a model that is a graph, so that earlier releases refuse it. */
     public static final int GRAPH_FORMAT = 4;
+
+    /** Of a graph whose masks are a label image. */
+    public static final int SCENE_FORMAT = 5;
 
     private static final ObjectMapper JSON = new ObjectMapper()
             .enable(SerializationFeature.INDENT_OUTPUT)
@@ -78,10 +82,10 @@ public record ModelDescription(
         }
         try {
             ModelDescription description = JSON.readValue(file.toFile(), ModelDescription.class);
-            if (description.format() != FORMAT && description.format() != GRAPH_FORMAT) {
+            if (description.format() < FORMAT || description.format() > SCENE_FORMAT) {
                 throw missingModel(
                         file,
-                        "format " + description.format() + " is not known; known: " + FORMAT + " and " + GRAPH_FORMAT
+                        "format " + description.format() + " is not known; known: " + FORMAT + " to " + SCENE_FORMAT
                                 + "; train the model again");
             }
 

@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.trained;
 
-import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
@@ -18,14 +19,14 @@ public interface Trainable {
      * @param runtime on the device of the training; closed with the learner at the latest
      * @throws FlowCutException of type MissingModel when the weights to start from are not there
      */
-    Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Scratch scratch);
+    Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Storage storage);
 
     /**
      * The digest of what {@code network.weights} names, which is not empty.
      *
      * @throws FlowCutException of type MissingModel when that is not there
      */
-    String digestOfWeights(String weights, ModelCache cache);
+    String digestOfWeights(String weights, ModelCache cache, FileSystem files);
 
     /** The file of a model folder that inference needs beside {@link ModelDescription#FILE}. */
     String file();

@@ -78,7 +78,7 @@ public final class TrainedModels {
         return read(
                 name,
                 state,
-                folder -> architecture(Location.of(folder)).open(name, folder, summary, runtime, objectness),
+                folder -> architecture(folder).open(name, folder, summary, runtime, objectness),
                 InstanceModel::close);
     }
 
@@ -169,6 +169,16 @@ public final class TrainedModels {
                 .orElse(architectures.get(architectures.size() - 1));
     }
 
+    /** Of those that run the same file, the one that trained it. */
+    private Trainable architecture(Path folder) {
+        Trainable first = architecture(Location.of(folder));
+        return architectures.stream()
+                .filter(one -> one != first && one.file().equals(first.file()))
+                .filter(one -> one.trains(ModelDescription.read(folder).network()))
+                .findFirst()
+                .orElse(first);
+    }
+
     private Summary summary(String name, Path folder) {
         Sha256 digest = new Sha256();
         for (FileSystem.Entry entry : files(name, Location.of(folder))) {
@@ -179,7 +189,7 @@ public final class TrainedModels {
                 throw missing(name, file + " cannot be read: " + e.getMessage());
             }
         }
-        return architecture(Location.of(folder)).summary(folder, digest.hex());
+        return architecture(folder).summary(folder, digest.hex());
     }
 
     private static FlowCutException missing(String name, String cause) {

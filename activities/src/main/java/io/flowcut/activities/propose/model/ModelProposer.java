@@ -81,6 +81,9 @@ public final class ModelProposer implements Proposer {
     /** A trained model has learned what belongs to one object, so two of its instances are never parts. */
     @Override
     public TrackingRules tracking() {
+        if (inKeyFrames && keyFrames().rate() == 0) {
+            return TrackingRules.INDIVIDUALS;
+        }
         return inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME;
     }
 
@@ -95,7 +98,7 @@ public final class ModelProposer implements Proposer {
     }
 
     private DetectorConfig keyFrames() {
-        return new DetectorConfig("", 0, config.rate() > 0 ? config.rate() : RATE, 1, false);
+        return new DetectorConfig("", 0, config.rate() > 0 || summary.ofScene() ? config.rate() : RATE, 1, false);
     }
 
     private StepStats predict(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {

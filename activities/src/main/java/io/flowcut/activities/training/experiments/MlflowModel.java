@@ -3,6 +3,7 @@ package io.flowcut.activities.training.experiments;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.models.scene.SceneGraph;
 import io.flowcut.activities.models.solo.SoloGraph;
 import io.flowcut.activities.models.solo.SoloHead;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
@@ -46,7 +47,7 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
     Map<String, byte[]> files(TrainingClip clip) {
         Map<String, byte[]> files = new LinkedHashMap<>();
         files.put(EXAMPLE, example(clip));
-        if (network.onDinov2()) {
+        if (network.exportsGraph()) {
             files.put(REQUIREMENTS, lines(String.join("\n", PACKAGES)));
             String virtualenv = "python: '%s'\nbuild_dependencies: [pip]\ndependencies: [-r %s]";
             files.put(VIRTUALENV, lines(virtualenv.formatted(PYTHON, REQUIREMENTS)));
@@ -73,7 +74,7 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
         model.put("utc_time_created", time.withZone(ZoneOffset.UTC).format(Instant.ofEpochMilli(round.endedMillis())));
         ArrayNode inputs = Json.COMPACT.createArrayNode();
         ArrayNode outputs = Json.COMPACT.createArrayNode();
-        if (network.onDinov2()) {
+        if (network.exportsGraph()) {
             describeGraph(model, inputs, outputs);
         } else {
             int stride = network.fineMasks() ? 2 : 4;
@@ -104,13 +105,17 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
                 .put("virtualenv", VIRTUALENV)
                 .put("conda", CONDA);
         model.putObject("metadata").set(SoloGraph.CLASSES, Json.COMPACT.valueToTree(classes));
-        int instances = SoloGraph.instances(network);
+        int instances = network.ofScene() ? network.queries() : SoloGraph.instances(network);
         // Without a name, MLflow takes the frames as a plain array.
         tensor(inputs, "uint8", ANY, ANY, ANY, 3);
         tensor(outputs, "float32", ANY, instances).put("name", SoloGraph.SCORES);
-        int height = network.height() / SoloHead.STRIDE;
-        int width = network.width() / SoloHead.STRIDE;
-        tensor(outputs, "float32", ANY, instances, height, width).put("name", SoloGraph.MASKS);
+        if (network.ofScene()) {
+            tensor(outputs, "float32", ANY, ANY, ANY).put("name", SceneGraph.LABELS);
+        } else {
+            int height = network.height() / SoloHead.STRIDE;
+            int width = network.width() / SoloHead.STRIDE;
+            tensor(outputs, "float32", ANY, instances, height, width).put("name", SoloGraph.MASKS);
+        }
         tensor(outputs, "float32", ANY, instances, classes.size()).put("name", SoloGraph.CLASSES);
     }
 

@@ -9,6 +9,7 @@ import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
+import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;
@@ -69,7 +70,7 @@ public final class DatasetClips implements ClipSource {
             long cacheBytes) {
         this.dataset = dataset;
         DatasetSide train = dataset.train();
-        examples = config.network().onDinov2() ? new SingleFrames(train) : Examples.segments(train);
+        examples = config.network().exportsGraph() ? new SingleFrames(train) : Examples.segments(train);
         classes = train.classes();
         inference = config.network().predictsBoxes() ? InputSize.of(config.network(), examples) : config.network();
         augmentation = config.augmentation()
@@ -149,6 +150,25 @@ public final class DatasetClips implements ClipSource {
     @Override
     public TrainingClip clip(long position) {
         return ahead.get(position);
+    }
+
+    @Override
+    public List<WholeFrame> labelledFrames(int most) {
+        return choice().labelled(most);
+    }
+
+    @Override
+    public List<WholeFrame> unlabelledFrames(int most) {
+        return choice().unlabelled(most);
+    }
+
+    private WholeFrameChoice choice() {
+        return new WholeFrameChoice(
+                dataset.videos().values().stream()
+                        .filter(video -> !video.split().equals("val"))
+                        .toList(),
+                examples,
+                frames);
     }
 
     private TrainingClip make(long position) {

@@ -129,7 +129,8 @@ public final class DatasetFrames implements AutoCloseable {
                 : new Resampler(image.width(), image.height(), width, height, 3).process(image.pixels());
     }
 
-    private RgbImage decode(DatasetVideo video, int frame) {
+    /** A frame at its own size, which is not kept. */
+    RgbImage decode(DatasetVideo video, int frame) {
         FrameSource source = Objects.requireNonNullElseGet(open.getIfPresent(video.name()), () -> videos.frames(video));
         try {
             return source.read(frame);

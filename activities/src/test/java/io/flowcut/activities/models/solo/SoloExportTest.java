@@ -55,7 +55,9 @@ class SoloExportTest {
     @ValueSource(strings = {"", "random"})
     void theExportedHeadComputesWhatTheTrainedOneDoes(String kind) {
         SoloHead head = new SoloHead(
-                new NetworkConfig("dinov2", "", 32, 64, 128, 0, 16, 0, 0, false, 0, false, false, false, kind), 10, 3);
+                new NetworkConfig("dinov2", "", 32, 64, 128, 0, 16, 0, 0, false, 0, false, false, false, kind, 0),
+                10,
+                3);
         Tensor images = random(1, 2, 3, 32, 64);
         Tensor tokens = random(2, 2, 8, 10);
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
@@ -84,7 +86,7 @@ class SoloExportTest {
     @ValueSource(strings = {"", "random"})
     void forAGpuATrainedModelHasAKernelForEachNodeAndGivesTheSameInBatches(String kind) throws IOException {
         NetworkConfig config =
-                new NetworkConfig("dinov2", "", 32, 64, 128, 0, 16, 0, 0, false, 0, false, false, false, kind);
+                new NetworkConfig("dinov2", "", 32, 64, 128, 0, 16, 0, 0, false, 0, false, false, false, kind, 0);
         FrozenBackbone backbone = FrozenBackbone.shipped();
         SoloHead head = new SoloHead(config, backbone.width(), 1);
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.util.Map;
 
@@ -11,7 +12,7 @@ import java.util.Map;
 public final class Configs {
     /** The network of the preset tiny. */
     public static final NetworkConfig TINY =
-            new NetworkConfig("tiny", "", 96, 160, 64, 4, 12, 3, 128, false, 2, true, true, true, "");
+            new NetworkConfig("tiny", "", 96, 160, 64, 4, 12, 3, 128, false, 2, true, true, true, "", 0);
 
     private Configs() {}
 
@@ -23,6 +24,16 @@ public final class Configs {
         config.withObject("loop").put("steps", steps).put("batch", 1).put("warmupSteps", 5);
         config.set("augmentation", mapper.valueToTree(new AugmentationConfig(0, 1, 1, 0, 0)));
         return mapper.convertValue(config, TrainingConfig.class);
+    }
+
+    /** The preset scene for objects and crops of less than half the size. */
+    public static TrainingConfig scene(int steps, String weights) {
+        TrainingConfig all = TrainingConfig.DEFAULT;
+        return new TrainingConfig(
+                new NetworkConfig("scene", weights, 32, 32, 8, 0, 100, 0, 0, false, 0, false, false, false, "", 12),
+                Settings.with(all.loop(), Map.of("steps", steps, "batch", 8, "learningRate", 6e-3, "clipNorm", 2.0)),
+                all.augmentation(),
+                all.rounds());
     }
 
     /**

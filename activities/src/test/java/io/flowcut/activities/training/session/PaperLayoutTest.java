@@ -35,7 +35,8 @@ class PaperLayoutTest {
                 false,
                 false,
                 false,
-                "");
+                "",
+                0);
         TrainingConfig config = new TrainingConfig(network, small.loop(), small.augmentation(), small.rounds());
         try (DjlTrainingSession session =
                 TinyTraining.open(config, new ShapeClips(1, TinyTraining.HEIGHT, TinyTraining.WIDTH))) {

@@ -29,7 +29,7 @@ final class TinyTraining {
         TrainingLoopConfig loop = TrainingLoopConfig.DEFAULT;
         return new TrainingConfig(
                 new NetworkConfig(
-                        "tiny", "", height, width, channels, 4, queries, 3, 64, false, 2, true, false, true, ""),
+                        "tiny", "", height, width, channels, 4, queries, 3, 64, false, 2, true, false, true, "", 0),
                 new TrainingLoopConfig(
                         steps,
                         batch,

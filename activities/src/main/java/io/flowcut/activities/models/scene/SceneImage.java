@@ -1,0 +1,127 @@
+package io.flowcut.activities.models.scene;
+
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.trained.Resampler;
+import io.flowcut.activities.models.trained.WholeFrame;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A frame at the scale of the network, and what is known of its pixels.
+ *
+ * @param owners for each pixel the number of its object, from 1, or one of the constants
+ * @param negatives the masks of deleted tracks
+ */
+record SceneImage(
+        String video, int width, int height, byte[] rgb, short[] owners, List<Instance> objects, List<Rle> negatives) {
+    static final short BACKGROUND = 0;
+
+    /** Nobody has labelled it. Most such pixels are background. */
+    static final short UNLABELLED = -1;
+
+    /** It teaches nothing. */
+    static final short IGNORED = -2;
+
+    /** So many pixels around an object are background, unless another object has them. */
+    private static final int RIM = 2;
+
+    /** @param category the index of its class */
+    record Instance(Rle mask, int category) {}
+
+    /** A point of an image, with the number of the object that it is the centre of, or 0. */
+    record Place(SceneImage image, double x, double y, int number) {
+        static Place of(SceneImage image, Box box, int number) {
+            return new Place(image, box.left() + box.width() / 2.0, box.top() + box.height() / 2.0, number);
+        }
+
+        Instance object() {
+            return image.objects().get(number - 1);
+        }
+    }
+
+    static SceneImage of(WholeFrame frame, double scale, List<String> classes) {
+        int width = scaled(frame.width(), scale);
+        int height = scaled(frame.height(), scale);
+        RgbImage full = frame.image().get();
+        byte[] rgb = new Resampler(full.width(), full.height(), width, height, 3).process(full.pixels());
+        List<Rle> negatives = frame.negatives().stream()
+                .map(mask -> mask.resized(width, height))
+                .filter(mask -> mask.area() > 0)
+                .toList();
+        SceneImage image = new SceneImage(
+                frame.video(), width, height, rgb, new short[width * height], new ArrayList<>(), negatives);
+        Arrays.fill(image.owners, frame.complete() ? BACKGROUND : UNLABELLED);
+        frame.ignored().ifPresent(mask -> image.paint(mask.resized(width, height), IGNORED));
+        negatives.forEach(mask -> image.paint(mask, BACKGROUND));
+        frame.objects().stream()
+                .sorted(Comparator.comparingLong(object -> -object.mask().area()))
+                .forEachOrdered(object -> image.add(
+                        object.mask().resized(width, height), Math.max(0, classes.indexOf(object.category()))));
+        return image;
+    }
+
+    private static int scaled(int length, double scale) {
+        return SceneNetwork.STRIDE * (int) Math.max(1, Math.round(length * scale / SceneNetwork.STRIDE));
+    }
+
+    static LongSummaryStatistics areas(List<SceneImage> images) {
+        return images.stream()
+                .flatMap(image -> image.objects.stream())
+                .mapToLong(object -> object.mask().area())
+                .summaryStatistics();
+    }
+
+    /** The same with labels of its own. */
+    SceneImage copy() {
+        return new SceneImage(video, width, height, rgb, owners.clone(), new ArrayList<>(objects), negatives);
+    }
+
+    /** Puts an object in front of the others. */
+    void add(Rle mask, int category) {
+        if (mask.area() == 0 || objects.size() == Short.MAX_VALUE) {
+            return;
+        }
+        objects.add(new Instance(mask, category));
+        mask.forEachPixel(pixel -> {
+            for (int y = pixel / width - RIM; y <= pixel / width + RIM; y++) {
+                for (int x = pixel % width - RIM; x <= pixel % width + RIM; x++) {
+                    if (owner(x, y) < 0) {
+                        owners[y * width + x] = BACKGROUND;
+                    }
+                }
+            }
+            owners[pixel] = (short) objects.size();
+        });
+    }
+
+    /** Changes the pixels of a mask that no object has. */
+    void paint(Rle mask, short value) {
+        mask.forEachPixel(pixel -> owners[pixel] = owners[pixel] > 0 ? owners[pixel] : value);
+    }
+
+    /** Beyond the frame lies background. */
+    int owner(int x, int y) {
+        return x < 0 || y < 0 || x >= width || y >= height ? BACKGROUND : owners[y * width + x];
+    }
+
+    /** The share of a mask whose owners pass a test. */
+    double share(Rle mask, IntPredicate test) {
+        int[] count = {0};
+        mask.forEachPixel(pixel -> count[0] += test.test(owners[pixel]) ? 1 : 0);
+        return (double) count[0] / mask.area();
+    }
+
+    Stream<Place> places() {
+        return IntStream.rangeClosed(1, objects.size())
+                .mapToObj(
+                        number -> Place.of(this, objects.get(number - 1).mask().box(), number));
+    }
+}

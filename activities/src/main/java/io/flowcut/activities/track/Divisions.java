@@ -1,0 +1,208 @@
+package io.flowcut.activities.track;
+
+import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.MasksByFrame.Seen;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.objects.TrackSheet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntBinaryOperator;
+import java.util.stream.IntStream;
+
+/**
+ * Decides what it means when a track begins inside another one of its shot.
+ *
+ * <ul>
+ *   <li>If the two soon become one again, the model had cut one object in two. They are joined.
+ *   <li>If the other one was as large as two objects, or had swallowed a track, two individuals have parted. Nothing changes.
+ *   <li>Otherwise, if the parts are of similar size and last, the object has divided. Its track ends, and is the parent of two new ones.
+ * </ul>
+ */
+final class Divisions {
+    /** The share of a first or last mask that lies in the track which it comes from or goes into. */
+    private static final double INSIDE = 0.3;
+
+    /** Frames after which two parts that become one again count as two objects. */
+    private static final int BRIEF = 16;
+
+    /** Frames for which the parts of a division must be seen, and by which the second one may be found late. */
+    private static final int LASTING = 3;
+
+    /** The smaller part of a division relative to the larger one, and the part that took the parent's track relative to the parent. */
+    private static final double BALANCED = 0.35;
+
+    private static final double SHRUNK = 0.85;
+
+    /** The area of two individuals relative to a usual one, and that of a track which swallows another relative to its own. */
+    private static final double PAIR = 1.7;
+
+    private static final double SWALLOWED = 1.25;
+
+    private final List<Track> tracks;
+    private final MasksByFrame<Track> masks;
+
+    private Divisions(List<Track> tracks) {
+        this.tracks = tracks;
+        masks = new MasksByFrame<>(tracks, Track::masks);
+    }
+
+    /** The tracks of a shot, with their parents. */
+    static List<Track> process(List<Track> tracks, MaskSpill spill, Runnable alive) {
+        return new Divisions(new Divisions(tracks).rejoined(spill, alive)).divided(spill, alive);
+    }
+
+    private List<Track> rejoined(MaskSpill spill, Runnable alive) {
+        Map<Integer, Integer> ids = new HashMap<>();
+        for (Track part : inOrder()) {
+            origin(part).map(Seen::track).ifPresent(whole -> {
+                Track first = whole.span().end() < part.span().end() ? whole : part;
+                int other = first.id() == part.id() ? whole.id() : part.id();
+                if (first.span().end() - part.span().first() <= BRIEF
+                        && fate(first)
+                                .filter(into -> into.track().id() == other)
+                                .isPresent()) {
+                    ids.put(part.id(), ids.getOrDefault(whole.id(), whole.id()));
+                }
+            });
+        }
+        return ids.isEmpty() ? tracks : rewritten((id, frame) -> ids.getOrDefault(id, id), spill, alive);
+    }
+
+    private List<Track> divided(MaskSpill spill, Runnable alive) {
+        // For each track, the numbers of its pieces from a frame on.
+        Map<Integer, NavigableMap<Integer, Integer>> pieces = new HashMap<>();
+        IntBinaryOperator piece = (id, frame) -> Optional.ofNullable(pieces.get(id))
+                .map(own -> own.floorEntry(frame))
+                .map(Map.Entry::getValue)
+                .orElse(id);
+        Map<Integer, Integer> parents = new HashMap<>();
+        int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
+        for (Track child : inOrder()) {
+            Optional<Seen<Track>> origin =
+                    origin(child).filter(parent -> divides(parent, child) && !isPair(parent, child));
+            if (origin.isPresent()) {
+                int id = origin.get().track().id();
+                int frame = origin.get().mask().frame();
+                int parent = piece.applyAsInt(id, frame);
+                if (pieces.computeIfAbsent(id, any -> new TreeMap<>()).putIfAbsent(frame + 1, ++last) == null) {
+                    parents.put(last, parent);
+                }
+                parents.put(child.id(), parent);
+            }
+        }
+        return parents.isEmpty()
+                ? tracks
+                : rewritten(piece, spill, alive).stream()
+                        .map(track -> track.childOf(parents.getOrDefault(track.id(), 0)))
+                        .toList();
+    }
+
+    private List<Track> inOrder() {
+        return tracks.stream()
+                .sorted(Comparator.comparingInt(track -> track.span().first()))
+                .toList();
+    }
+
+    /** The last mask of another track that a track's first mask lies in. */
+    private Optional<Seen<Track>> origin(Track track) {
+        TrackMask first = track.masks().get(0);
+        return IntStream.rangeClosed(1, Math.min(LASTING, first.frame()))
+                .mapToObj(back -> around(first.mask(), first.frame() - back))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private Optional<Seen<Track>> fate(Track track) {
+        return around(
+                track.masks().get(track.masks().size() - 1).mask(), track.span().end());
+    }
+
+    private Optional<Seen<Track>> around(Rle mask, int frame) {
+        return masks.at(frame).stream()
+                .filter(seen -> Rle.intersection(seen.pixels(), mask) > INSIDE * mask.area())
+                .max(Comparator.comparingLong(seen -> Rle.intersection(seen.pixels(), mask)));
+    }
+
+    private static boolean divides(Seen<Track> parent, Track child) {
+        int start = child.span().first();
+        double one = area(parent.track(), start, start + LASTING);
+        double other = area(child, start, start + LASTING);
+        return Math.min(parent.track().span().end(), child.span().end()) >= start + LASTING
+                && parent.track().span().first() + LASTING <= parent.mask().frame() + 1
+                && Math.min(one, other) > BALANCED * Math.max(one, other)
+                && one < SHRUNK * parent.pixels().area();
+    }
+
+    private boolean isPair(Seen<Track> parent, Track child) {
+        Track whole = parent.track();
+        int end = parent.mask().frame() + 1;
+        List<Track> others = tracks.stream()
+                .filter(track -> track.id() != whole.id()
+                        && track.span().first() < child.span().first())
+                .toList();
+        double[] areas = others.stream()
+                .mapToDouble(track -> area(track, Math.min(end, track.span().end()) - BRIEF, end))
+                .filter(area -> area > 0)
+                .toArray();
+        double own = area(whole, end - BRIEF, end);
+        return (areas.length > 0 && own > PAIR * Median.of(areas))
+                || others.stream().anyMatch(track -> {
+                    int gone = track.span().end();
+                    return gone < end
+                            && fate(track)
+                                    .filter(into -> into.track().id() == whole.id())
+                                    .isPresent()
+                            && area(whole, gone, gone + LASTING) > SWALLOWED * area(whole, gone - BRIEF, gone);
+                });
+    }
+
+    /** The median area of a track from one frame to before another; 0 if it is not seen there. */
+    private static double area(Track track, int first, int end) {
+        double[] areas = IntStream.range(
+                        Math.max(first, track.span().first()),
+                        Math.min(end, track.span().end()))
+                .mapToDouble(frame -> (double) track.masks()
+                        .get(TrackMask.before(track.masks(), frame))
+                        .mask()
+                        .area())
+                .toArray();
+        return areas.length == 0 ? 0 : Median.of(areas);
+    }
+
+    /** Gives each mask the number that its track has in its frame. A new track has the score and class of its first part. */
+    private List<Track> rewritten(IntBinaryOperator number, MaskSpill spill, Runnable alive) {
+        TrackSheet sheet = new TrackSheet(spill);
+        Map<Integer, Double> scores = new HashMap<>();
+        int frames = tracks.stream().mapToInt(track -> track.span().end()).max().orElse(0);
+        for (int frame = 0; frame < frames; frame++) {
+            Map<Integer, List<Seen<Track>>> parts = new TreeMap<>();
+            for (Seen<Track> seen : masks.at(frame)) {
+                parts.computeIfAbsent(number.applyAsInt(seen.track().id(), frame), any -> new ArrayList<>())
+                        .add(seen);
+            }
+            parts.forEach((id, own) -> {
+                Seen<Track> first = own.get(0);
+                Rle mask = Rle.union(own.stream().map(Seen::pixels).toList());
+                sheet.add(
+                        id,
+                        first.track().named(),
+                        new TrackMask(first.mask().frame(), mask, first.mask().score()));
+                scores.putIfAbsent(id, first.track().score());
+            });
+            alive.run();
+        }
+        return sheet.tracks().stream()
+                .map(track -> track.scored(scores.getOrDefault(track.id(), track.score())))
+                .toList();
+    }
+}
