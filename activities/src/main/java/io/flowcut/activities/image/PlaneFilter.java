@@ -65,16 +65,6 @@ public final class PlaneFilter {
         return resize(inside, mask.width(), mask.height(), 1, newWidth, newHeight);
     }
 
-    /** A mask that is grown by a square which reaches so many pixels to each side. */
-    public static byte[] dilate(byte[] inside, int width, int height, int reach) {
-        try (Mat region = mat(inside, width, height, 1);
-                Size size = new Size(2 * reach + 1, 2 * reach + 1);
-                Mat square = opencv_imgproc.getStructuringElement(opencv_imgproc.MORPH_RECT, size)) {
-            opencv_imgproc.dilate(region, region, square);
-            return bytes(region);
-        }
-    }
-
     /** For each pixel its 4-connected region of those that are not 0, from 1 on; 0 where it is in none. */
     public static int[] regions(byte[] inside, int width, int height) {
         int[] regions = new int[inside.length];

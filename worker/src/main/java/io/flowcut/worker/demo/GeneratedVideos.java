@@ -3,7 +3,10 @@ package io.flowcut.worker.demo;
 import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.image.ImageEncoder;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.error.FlowCutException;
@@ -11,8 +14,6 @@ import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import javax.imageio.ImageIO;
 
 /**
  * Renders generated clips to {@code frames/VIDEO/00000.png}, and keeps their truth as a labelling run keeps labels.
@@ -89,14 +89,12 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
         Path folder = frames.resolve(id);
         try (JsonLines segments = new JsonLines(storage.artifacts())) {
             ClipTruth truth = new ClipTruth(clip.options(), matching, segments::write);
-            Files.createDirectories(folder);
             for (int t = 0; t < clip.options().frames(); t++) {
                 DemoClip.Frame frame = clip.frame(t);
-                ImageIO.write(
-                        frame.image().buffered(),
-                        "png",
-                        folder.resolve(String.format(Locale.ROOT, "%05d.png", t))
-                                .toFile());
+                OutputFolder.of(folder)
+                        .write(
+                                FrameSource.numbered(t) + ".png",
+                                ImageEncoder.png(frame.image().buffered()));
                 truth.add(frame.labels());
             }
             VideoInfo info = new VideoProber(storage)
@@ -114,8 +112,6 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
                     List.of(new StepStats("generate", info.frames(), 0, seconds)),
                     List.of(0),
                     Optional.empty());
-        } catch (IOException e) {
-            throw FlowCutException.storage(folder, "the clip cannot be written: " + e.getMessage(), e);
         }
     }
 }

@@ -115,22 +115,15 @@ final class Outline {
     boolean contains(double px, double py) {
         boolean inside = false;
         for (int i = 0, j = x.length - 1; i < x.length; j = i++) {
-            if (crosses(i, j, px, py)) {
-                inside = !inside;
-            }
+            // Whether a ray to the right crosses this edge.
+            inside ^= y[i] > py != y[j] > py && px < x[i] + (x[j] - x[i]) * (py - y[i]) / (y[j] - y[i]);
         }
         return inside;
-    }
-
-    /** Whether a ray from a point to the right crosses the edge between two corners. */
-    private boolean crosses(int i, int j, double px, double py) {
-        return y[i] > py != y[j] > py && px < x[i] + (x[j] - x[i]) * (py - y[i]) / (y[j] - y[i]);
     }
 
     /** Distance from a point to the outline, negative inside. */
     double signedDistance(double px, double py) {
         double nearest = Double.MAX_VALUE;
-        boolean inside = false;
         for (int i = 0, j = x.length - 1; i < x.length; j = i++) {
             double ex = x[j] - x[i];
             double ey = y[j] - y[i];
@@ -140,10 +133,7 @@ final class Outline {
             double dx = wx - along * ex;
             double dy = wy - along * ey;
             nearest = Math.min(nearest, dx * dx + dy * dy);
-            if (crosses(i, j, px, py)) {
-                inside = !inside;
-            }
         }
-        return inside ? -Math.sqrt(nearest) : Math.sqrt(nearest);
+        return contains(px, py) ? -Math.sqrt(nearest) : Math.sqrt(nearest);
     }
 }

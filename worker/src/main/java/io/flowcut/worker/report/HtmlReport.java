@@ -6,8 +6,11 @@ import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.io.Resources;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.image.RgbImage;
@@ -17,6 +20,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.ContactSheet;
 import io.flowcut.activities.output.MaskOverlay;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.FrameSource;
@@ -27,12 +31,11 @@ import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,49 +86,30 @@ public record HtmlReport(
      */
     public Path write(Path out, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store) {
         Path page = out.resolve(OutputNames.REPORT);
-        Path temporary = out.resolve(OutputNames.REPORT + ".tmp");
-        try {
-            try (Writer writer = Files.newBufferedWriter(temporary, StandardCharsets.UTF_8)) {
-                ContactSheet sheet = writePage(writer, out, summary, videos, store);
-                Files.write(out.resolve(OutputNames.PREVIEW), sheet.png());
+        ContactSheet sheet = new ContactSheet();
+        DiskFiles.FAST.write(Location.of(page), file -> {
+            String[] around = resource("report.html")
+                    .replace("@@CSS@@", resource("player.css") + resource("report.css"))
+                    .replace("@@SCRIPT@@", script("dom masks names zoom timeline player overview report"))
+                    .split("@@DATA@@", 2);
+            Writer writer = new OutputStreamWriter(file, StandardCharsets.UTF_8);
+            try (JsonGenerator json = JSON.createGenerator(writer.append(around[0]))) {
+                writeData(json, out, summary, videos, store, sheet);
+                json.writeRaw(around[1]);
             }
-            return Files.move(temporary, page, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException e) {
-            throw FlowCutException.storage(page, "cannot write the report: " + e.getMessage(), e);
-        } finally {
-            temporary.toFile().delete();
-        }
+            OutputFolder.of(out).write(OutputNames.PREVIEW, sheet.png());
+        });
+        return page;
     }
 
-    /** Returns some frames with their labels, as {@link #writeData} does. */
-    private ContactSheet writePage(
-            Writer writer, Path folder, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store)
-            throws IOException {
-        String template = resource("report.html")
-                .replace("@@CSS@@", resource("player.css") + resource("report.css"))
-                .replace(
-                        "@@SCRIPT@@",
-                        script(
-                                "dom.js",
-                                "masks.js",
-                                "names.js",
-                                "zoom.js",
-                                "timeline.js",
-                                "player.js",
-                                "overview.js",
-                                "report.js"));
-        int data = template.indexOf("@@DATA@@");
-        writer.write(template, 0, data);
-        JsonGenerator out = JSON.getFactory().createGenerator(writer);
-        out.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
-        ContactSheet sheet = writeData(out, folder, summary, videos, store);
-        out.flush();
-        writer.write(template.substring(data + "@@DATA@@".length()));
-        return sheet;
-    }
-
-    private ContactSheet writeData(
-            JsonGenerator out, Path folder, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store)
+    /** @param sheet gets some frames with their labels */
+    private void writeData(
+            JsonGenerator out,
+            Path folder,
+            RunSummary summary,
+            Iterable<VideoResult> videos,
+            ArtifactStore store,
+            ContactSheet sheet)
             throws IOException {
         int labelled = summary.counts().videos();
         int shown = Math.min(MAX_VIDEOS, labelled);
@@ -142,7 +126,6 @@ public record HtmlReport(
             out.writeStringField("folder", folder.toAbsolutePath().normalize().toString());
         }
         out.writeArrayFieldStart("videos");
-        ContactSheet sheet = new ContactSheet();
         int number = 0;
         boolean unlisted = false;
         for (VideoResult video : videos) {
@@ -171,7 +154,6 @@ public record HtmlReport(
         out.writeObjectField("histogram", histogram);
         out.writeObjectField("notes", notes(labelled, shown, unlisted));
         out.writeEndObject();
-        return sheet;
     }
 
     /** Adds frames of a video, spread evenly over it. */
@@ -217,39 +199,27 @@ public record HtmlReport(
     }
 
     /** Modules as one, each after those that it imports. */
-    private static String script(String... modules) throws IOException {
+    private static String script(String modules) throws IOException {
         StringBuilder script = new StringBuilder();
-        for (String module : modules) {
-            script.append(resource(module).replaceAll("(?m)^import [^;]*;$", ""));
+        for (String module : modules.split(" ", -1)) {
+            script.append(resource(module + ".js").replaceAll("(?m)^import [^;]*;$", ""));
         }
         return script.toString();
     }
 
     private static String resource(String name) throws IOException {
-        try (InputStream in = HtmlReport.class.getResourceAsStream(name)) {
-            if (in == null) {
-                throw new IOException("the program lacks its resource " + name);
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return Resources.toString(Resources.getResource(HtmlReport.class, name), StandardCharsets.UTF_8);
     }
 
     /** Escapes the characters with which a text from outside could end the script element that holds the data. */
     private static final class ScriptSafeEscapes extends CharacterEscapes {
         private static final long serialVersionUID = 1L;
 
-        private final int[] escapes;
-
-        ScriptSafeEscapes() {
-            escapes = CharacterEscapes.standardAsciiEscapesForJSON();
-            escapes['<'] = CharacterEscapes.ESCAPE_CUSTOM;
-            escapes['>'] = CharacterEscapes.ESCAPE_CUSTOM;
-            escapes['&'] = CharacterEscapes.ESCAPE_CUSTOM;
-        }
-
         @Override
         public int[] getEscapeCodesForAscii() {
-            return escapes.clone();
+            int[] escapes = standardAsciiEscapesForJSON();
+            "<>&".chars().forEach(character -> escapes[character] = ESCAPE_CUSTOM);
+            return escapes;
         }
 
         @Override

@@ -219,6 +219,9 @@ class ReviewPageTest {
         browser.type(Keys.ARROW_RIGHT);
         browser.await("#frame", "(2/6)");
         assertThat(browser.texts(".track").get(0)).contains("5 frames ✓");
+        browser.await("#paths-hint", "A dot ends each path");
+        browser.awaitCount("#paths g", 2);
+        browser.awaitCount("#objects .now", 1);
     }
 
     private Rle mask(int track, int frame) throws IOException {

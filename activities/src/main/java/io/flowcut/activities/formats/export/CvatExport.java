@@ -1,6 +1,5 @@
 package io.flowcut.activities.formats.export;
 
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -9,7 +8,6 @@ import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.config.ClassNames;
-import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -60,8 +59,8 @@ public final class CvatExport {
 
     private long write(LabelledVideo video, List<Doubt> doubts, OutputFolder output, String file) {
         List<LabelledTrack> tracks = dataset.tracks(video);
-        try (FileSystem.Draft draft = output.stage(file)) {
-            try (ZipOutputStream zip = new ZipOutputStream(draft.stream())) {
+        output.write(file, out -> {
+            try (ZipOutputStream zip = new ZipOutputStream(out)) {
                 zip.putNextEntry(entry(FILE));
                 writeXml(video, tracks, doubts, zip);
                 if (!doubts.isEmpty()) {
@@ -69,12 +68,11 @@ public final class CvatExport {
                     zip.putNextEntry(entry("notes.txt"));
                     zip.write(notes.getBytes(StandardCharsets.UTF_8));
                 }
+            } catch (XMLStreamException e) {
+                throw new IOException(e.getMessage(), e);
             }
-            draft.commit();
-            return tracks.size();
-        } catch (IOException | XMLStreamException e) {
-            throw FlowCutException.storage(file, "cannot be written: " + e.getMessage(), e);
-        }
+        });
+        return tracks.size();
     }
 
     private static ZipEntry entry(String name) {
@@ -177,11 +175,8 @@ public final class CvatExport {
 
     /** A polygon as CVAT writes it. */
     public static String points(double[] polygon) {
-        StringBuilder points = new StringBuilder(12 * polygon.length);
-        for (int i = 0; i < polygon.length; i += 2) {
-            points.append(i == 0 ? "" : ";")
-                    .append(String.format(Locale.ROOT, "%.2f,%.2f", polygon[i], polygon[i + 1]));
-        }
-        return points.toString();
+        return IntStream.range(0, polygon.length / 2)
+                .mapToObj(i -> String.format(Locale.ROOT, "%.2f,%.2f", polygon[2 * i], polygon[2 * i + 1]))
+                .collect(Collectors.joining(";"));
     }
 }

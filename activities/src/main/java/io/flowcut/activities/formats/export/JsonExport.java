@@ -1,12 +1,10 @@
 package io.flowcut.activities.formats.export;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -27,15 +25,14 @@ abstract class JsonExport {
 
     /** Writes the file, which appears when it is whole; returns how many objects it has. */
     final long writeFile(OutputFolder output, String file) {
-        try (FileSystem.Draft staged = output.stage(file)) {
-            try (JsonGenerator json = YouTubeVisWriter.ELEMENTS.createGenerator(staged.stream())) {
+        output.write(file, out -> {
+            try (JsonGenerator json = YouTubeVisWriter.ELEMENTS.createGenerator(out)) {
                 content(json);
+            } catch (UncheckedIOException e) {
+                throw new IOException(e.getMessage(), e);
             }
-            staged.commit();
-            return objects;
-        } catch (UncheckedIOException | IOException e) {
-            throw FlowCutException.storage(file, "cannot be written: " + e.getMessage(), e);
-        }
+        });
+        return objects;
     }
 
     interface TrackWriter {

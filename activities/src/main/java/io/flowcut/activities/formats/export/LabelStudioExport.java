@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.ComputedList;
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
@@ -17,11 +16,11 @@ import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -44,6 +43,7 @@ final class LabelStudioExport {
     private final DatasetImages images;
     private final OutputFolder output;
     private final String root;
+    private long objects;
 
     private LabelStudioExport(Export export, DatasetImages images, OutputFolder output) {
         dataset = export.dataset();
@@ -62,25 +62,8 @@ final class LabelStudioExport {
     }
 
     private long writeAll() {
-        long objects = 0;
-        try (FileSystem.Draft videoTasks = output.stage("video.json");
-                FileSystem.Draft imageTasks = output.stage("images.json")) {
-            try (JsonGenerator videos = Json.COMPACT.createGenerator(videoTasks.stream());
-                    JsonGenerator frames = Json.COMPACT.createGenerator(imageTasks.stream())) {
-                videos.writeStartArray();
-                frames.writeStartArray();
-                for (LabelledVideo video : dataset.videos()) {
-                    objects += writeVideo(videos, video);
-                    writeImages(frames, video);
-                }
-                videos.writeEndArray();
-                frames.writeEndArray();
-            }
-            videoTasks.commit();
-            imageTasks.commit();
-        } catch (IOException e) {
-            throw FlowCutException.storage("the tasks", "cannot be written: " + e.getMessage(), e);
-        }
+        output.write("video.json", out -> tasks(out, this::writeVideo));
+        output.write("images.json", out -> tasks(out, this::writeImages));
         String labels = classes.values().stream()
                 .map(name -> "<Label value=\"" + escaped(name) + "\"/>")
                 .collect(Collectors.joining());
@@ -100,6 +83,20 @@ final class LabelStudioExport {
         return objects;
     }
 
+    private interface Tasks {
+        void write(JsonGenerator json, LabelledVideo video) throws IOException;
+    }
+
+    private void tasks(OutputStream out, Tasks ofVideo) throws IOException {
+        try (JsonGenerator json = Json.COMPACT.createGenerator(out)) {
+            json.writeStartArray();
+            for (LabelledVideo video : dataset.videos()) {
+                ofVideo.write(json, video);
+            }
+            json.writeEndArray();
+        }
+    }
+
     private void template(String file, String xml) {
         output.write(file, xml.getBytes(StandardCharsets.UTF_8));
     }
@@ -108,7 +105,7 @@ final class LabelStudioExport {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
     }
 
-    private int writeVideo(JsonGenerator json, LabelledVideo video) throws IOException {
+    private void writeVideo(JsonGenerator json, LabelledVideo video) throws IOException {
         // The copy of the video has the labelled frames alone.
         LabelledFrames frames = dataset.coverage(video).frames();
         List<LabelledTrack> tracks = dataset.tracks(video).stream()
@@ -127,7 +124,7 @@ final class LabelStudioExport {
             return region;
         });
         task(json, "video", root + "videos/" + encoded(video.fileName()) + ".mp4", new ArrayNode(NODES, result));
-        return tracks.size();
+        objects += tracks.size();
     }
 
     /** Frames count from 1 there; after a keyframe that is not enabled the object is gone. */

@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.image.Plane;
 import java.util.List;
 import java.util.stream.Stream;
 

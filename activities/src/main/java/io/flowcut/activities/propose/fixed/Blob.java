@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Ellipse;

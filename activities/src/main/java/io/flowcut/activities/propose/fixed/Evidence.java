@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.image.Plane;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;

@@ -32,13 +32,12 @@ import java.util.Set;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Proposes what differs from the background of a fixed camera: in the shots that {@link FixedCamera} finds suitable, or in all if the user says so. */
 public record FixedProposer(PipelineConfig config) implements Proposer {
     /** The score of the masks in a crossing after which the identities may be swapped. All others have more. */
     public static final double DOUBTFUL = 0.55;
-
-    private static final String STAGE = "background";
 
     /** A shot with less of both is over before its objects have left their places, so its background is never seen. */
     private static final double FEWEST_SECONDS = 0.5;
@@ -55,7 +54,7 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
     @Override
     public List<Stage> stages() {
         return List.of(Stage.of(
-                        STAGE,
+                        FixedFinder.STEP,
                         Stage.Scope.VIDEO,
                         TaskQueues.CPU,
                         (keys, chunk) -> List.of(key(keys, chunk)),
@@ -68,7 +67,7 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
         // The view is that of all regions together, and does not tell where one of them ends.
         String regions =
                 config.fixed().count() > 0 ? Json.text(keys.video().source().choice()) : "";
-        return StepKey.of(STAGE, FixedFinder.VERSION)
+        return StepKey.of(FixedFinder.STEP, FixedFinder.VERSION)
                 .input(keys.video().digest())
                 .input(config.plan().needsFlow() ? keys.shots().hex() + FixedCamera.VERSION : "one shot")
                 .input(config.instances().movingOnly() + " " + config.fixed().forced() + " "
@@ -142,12 +141,21 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
                                 + " leave out --count and fixed.camera; if the background moves, exclude it with --region or --ignore");
     }
 
+    /** The choice is stored as a whole, since several steps ask for it, and a video may have thousands of shots. */
     private List<FrameRange> chosen(VideoKeys keys, Host host, StepProgress progress) {
         List<Integer> starts = new Shots(host.store(), keys).starts();
-        return IntStream.range(0, starts.size())
-                .mapToObj(i -> PartWriter.shot(starts, i, keys.video().frames()))
-                .filter(shot -> config.fixed().forced() || suits(keys, shot, host, progress))
-                .toList();
+        Stream<FrameRange> shots = IntStream.range(0, starts.size())
+                .mapToObj(i -> PartWriter.shot(starts, i, keys.video().frames()));
+        if (config.fixed().forced()) {
+            return shots.toList();
+        }
+        String key = StepKey.of("fixed shots", FixedCamera.VERSION)
+                .input(keys.video().digest())
+                .input(starts.toString())
+                .hex();
+        Supplier<FrameRange[]> choose =
+                () -> shots.filter(shot -> suits(keys, shot, host, progress)).toArray(FrameRange[]::new);
+        return List.of(StoredJson.computeIfAbsent(host.store(), key, FrameRange[].class, choose));
     }
 
     private boolean suits(VideoKeys keys, FrameRange shot, Host host, StepProgress progress) {

@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;

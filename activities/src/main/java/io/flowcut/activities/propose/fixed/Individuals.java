@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Arrays;

@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Inpainting;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;

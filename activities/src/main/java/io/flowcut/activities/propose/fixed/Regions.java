@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.image.Plane;
 import io.flowcut.workflows.video.Box;
 import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.opencv.global.opencv_imgproc;

@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.segment.crf;
 
 import com.google.common.collect.Lists;
-import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.config.CrfConfig;
@@ -141,7 +141,7 @@ public final class DenseCrf {
             return all;
         }
         double far = deviation(config.bilateralSxy(), Math.max(width, height));
-        return PlaneFilter.dilate(taken, width, height, (int) (reach * far));
+        return new Plane(width, height, taken).dilated((int) (reach * far)).values();
     }
 
     /** Lists the pixels of a region, tile by tile. */

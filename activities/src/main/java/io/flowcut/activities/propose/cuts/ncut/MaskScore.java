@@ -1,6 +1,6 @@
 package io.flowcut.activities.propose.cuts.ncut;
 
-import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.propose.cuts.features.FrameFeatures;
 import java.util.stream.IntStream;
 
@@ -63,8 +63,9 @@ record MaskScore(FrameFeatures frame, TokenFeatures features) {
 
     /** How surely the mask moves minus half of how surely the ring around it does; 0 where motion is not known. */
     double motionContrast(byte[] mask) {
-        byte[] near = PlaneFilter.dilate(mask, frame.columns(), frame.rows(), RING_START);
-        byte[] far = PlaneFilter.dilate(mask, frame.columns(), frame.rows(), RING_END);
+        Plane inside = new Plane(frame.columns(), frame.rows(), mask);
+        byte[] near = inside.dilated(RING_START).values();
+        byte[] far = inside.dilated(RING_END).values();
         double core = 0;
         double rim = 0;
         int coreTokens = 0;

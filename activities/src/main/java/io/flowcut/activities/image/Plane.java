@@ -1,6 +1,5 @@
-package io.flowcut.activities.propose.fixed;
+package io.flowcut.activities.image;
 
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
 import java.util.function.BiConsumer;
@@ -17,97 +16,97 @@ import org.bytedeco.opencv.opencv_core.Size;
  *
  * @param values unsigned, rows from the top
  */
-record Plane(int width, int height, byte[] values) {
-    static Plane empty(int width, int height) {
+public record Plane(int width, int height, byte[] values) {
+    public static Plane empty(int width, int height) {
         return new Plane(width, height, new byte[width * height]);
     }
 
-    int at(int pixel) {
+    public int at(int pixel) {
         return values[pixel] & 0xff;
     }
 
-    boolean has(int pixel) {
+    public boolean has(int pixel) {
         return values[pixel] != 0;
     }
 
-    Box all() {
+    public Box all() {
         return new Box(0, 0, width, height);
     }
 
     /** Whether a box reaches the border. */
-    boolean cuts(Box box) {
+    public boolean cuts(Box box) {
         return !box.grown(1, 1).within(all()).equals(box.grown(1, 1));
     }
 
-    Plane cut(Box box) {
+    public Plane cut(Box box) {
         return new Plane(box.width(), box.height(), box.cut(values, width, 1));
     }
 
     /** The mask of the pixels, by their indices, that pass a test. */
-    Plane where(IntPredicate inside) {
+    public Plane where(IntPredicate inside) {
         return new Plane(
                 width, height, BinaryMask.where(width, height, all(), inside).pixels());
     }
 
-    Plane above(double level) {
+    public Plane above(double level) {
         return filtered((in, out) -> opencv_imgproc.threshold(in, out, level, 1, opencv_imgproc.THRESH_BINARY));
     }
 
-    Plane inverted() {
+    public Plane inverted() {
         return filtered(opencv_core::bitwise_not);
     }
 
-    Plane times(double gain) {
+    public Plane times(double gain) {
         return gain == 1 ? this : filtered((in, out) -> in.convertTo(out, -1, gain, 0));
     }
 
     /** The mean of each 3 x 3 pixels. */
-    Plane smoothed() {
+    public Plane smoothed() {
         try (Size size = new Size(3, 3)) {
             return filtered((in, out) -> opencv_imgproc.blur(in, out, size));
         }
     }
 
-    Plane median(int radius) {
+    public Plane median(int radius) {
         return filtered((in, out) -> opencv_imgproc.medianBlur(in, out, 2 * radius + 1));
     }
 
     /** The largest value in a square around each pixel. */
-    Plane dilated(int radius) {
+    public Plane dilated(int radius) {
         return morphed(opencv_imgproc.MORPH_DILATE, opencv_imgproc.MORPH_RECT, radius);
     }
 
-    Plane eroded(int radius) {
+    public Plane eroded(int radius) {
         return morphed(opencv_imgproc.MORPH_ERODE, opencv_imgproc.MORPH_RECT, radius);
     }
 
-    Plane closed(int radius) {
+    public Plane closed(int radius) {
         return morphed(opencv_imgproc.MORPH_CLOSE, opencv_imgproc.MORPH_RECT, radius);
     }
 
     /** Without what a disc does not fit into. */
-    Plane opened(int radius) {
+    public Plane opened(int radius) {
         return morphed(opencv_imgproc.MORPH_OPEN, opencv_imgproc.MORPH_ELLIPSE, radius);
     }
 
     /** The range of the values in a square around each pixel. */
-    Plane edges(int radius) {
+    public Plane edges(int radius) {
         return morphed(opencv_imgproc.MORPH_GRADIENT, opencv_imgproc.MORPH_RECT, radius);
     }
 
-    Plane difference(Plane other) {
+    public Plane difference(Plane other) {
         try (Mat second = other.mat()) {
             return filtered((in, out) -> opencv_core.absdiff(in, second, out));
         }
     }
 
-    Plane max(Plane other) {
+    public Plane max(Plane other) {
         try (Mat second = other.mat()) {
             return filtered((in, out) -> opencv_core.max(in, second, out));
         }
     }
 
-    Plane shifted(double x, double y) {
+    public Plane shifted(double x, double y) {
         try (DoublePointer numbers = new DoublePointer(1, 0, x, 0, 1, y);
                 Mat map = new Mat(2, 3, opencv_core.CV_64F, numbers);
                 Size size = new Size(width, height);
@@ -118,7 +117,7 @@ record Plane(int width, int height, byte[] values) {
     }
 
     /** The value that a share of the pixels of a mask do not exceed; 0 for an empty mask. */
-    int quantile(double share, Plane mask) {
+    public int quantile(double share, Plane mask) {
         int[] counts = new int[256];
         int all = 0;
         for (int i = 0; i < values.length; i++) {
@@ -132,12 +131,12 @@ record Plane(int width, int height, byte[] values) {
         return value;
     }
 
-    int quantile(double share) {
+    public int quantile(double share) {
         return quantile(share, above(-1));
     }
 
     /** The radius of the largest disc in a mask. */
-    double thickness() {
+    public double thickness() {
         float most = 0;
         for (float depth : PlaneFilter.depth(values, width, height)) {
             most = Math.max(most, depth);
@@ -146,16 +145,12 @@ record Plane(int width, int height, byte[] values) {
     }
 
     /** The caller closes it. */
-    Mat mat() {
-        Mat mat = new Mat(height, width, opencv_core.CV_8U);
-        mat.data().put(values);
-        return mat;
+    public Mat mat() {
+        return PlaneFilter.mat(values, width, height, 1);
     }
 
-    static Plane of(Mat mat) {
-        Plane plane = empty(mat.cols(), mat.rows());
-        mat.data().get(plane.values);
-        return plane;
+    public static Plane of(Mat mat) {
+        return new Plane(mat.cols(), mat.rows(), PlaneFilter.bytes(mat));
     }
 
     private Plane morphed(int operation, int shape, int radius) {
