@@ -81,9 +81,9 @@ public record Ellipse(double x, double y, double major, double minor, double cos
                 : of(x * across, y * down, xx() * across * across, xy() * across * down, yy() * down * down);
     }
 
-    /** The direction of the longer axis, from -90 to 90: clockwise from the horizontal, since y goes down. */
+    /** The direction of the longer axis, from -90 to 90: clockwise from the horizontal, since y goes down. NaN for a circle. */
     public double degrees() {
-        return Math.rint(100 * Math.toDegrees(Math.atan2(sin, cos))) / 100;
+        return major - minor < 1e-6 * major ? Double.NaN : Math.rint(100 * Math.toDegrees(Math.atan2(sin, cos))) / 100;
     }
 
     /** The same shape at the place of another one, and turned half way to it. */

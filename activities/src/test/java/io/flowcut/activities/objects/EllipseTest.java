@@ -14,6 +14,11 @@ class EllipseTest {
     }
 
     @Test
+    void aSquareHasNoOrientation() {
+        assertThat(Ellipse.of(Rle.ofBox(new Box(7, 3, 9, 9), 40, 20)).degrees()).isNaN();
+    }
+
+    @Test
     void widePixelsGiveTheEllipseOfTheMaskAsItIsShown() {
         Ellipse stretched = Ellipse.of(steps(4)).scaled(2, 1);
         Ellipse shown = Ellipse.of(steps(8));

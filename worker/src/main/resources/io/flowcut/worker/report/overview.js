@@ -89,6 +89,8 @@ async function showPaths(video, player) {
   figure.style.setProperty("--ratio", String(video.width / video.height));
   const points = paths.flatMap((path) => path.pieces).reduce((sum, piece) => sum + piece.length / 2, 0);
   figure.style.setProperty("--stroke", points > 5000 ? "1px" : "1.75px");
+  // Where hundreds of paths overlap, the busy ways stand out.
+  lines.setAttribute("stroke-opacity", String(clamp(200 / paths.length, 0.3, 1)));
   lines.setAttribute("viewBox", `0 0 ${PATH_WIDTH} ${(PATH_WIDTH * video.sourceHeight) / video.sourceWidth}`);
   lines.innerHTML = paths
     .filter((path) => path.pieces.length)
