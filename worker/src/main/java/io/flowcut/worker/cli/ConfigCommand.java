@@ -104,7 +104,7 @@ final class ConfigCommand extends BaseCommand {
                     "| `%s` | %s | %s | %s |%n",
                     key.key(),
                     defaultValue.isEmpty() ? "" : "`" + defaultValue + "`",
-                    key.expected().replaceFirst("^a (whole )?number from ", "").replace("|", "\\|"),
+                    key.expected().replace("|", "\\|"),
                     key.description().replace("|", "\\|"));
         }
     }
