@@ -87,11 +87,11 @@ public enum Preset {
                 settings.put("network.width", 96);
                 settings.put("network.channels", 16);
                 settings.put("network.queries", 1000);
-                settings.put("training.steps", 3000);
+                settings.put("training.steps", 2400);
                 settings.put("training.batch", 4);
                 settings.put("training.learningRate", 6e-3);
                 settings.put("training.clipNorm", 2.0);
-                settings.put("training.checkpointSteps", 250);
+                settings.put("training.checkpointSteps", 240);
                 settings.put("training.logSteps", 25);
             } else if (this != DINOV2) {
                 settings.put(BACKBONE, "tiny");

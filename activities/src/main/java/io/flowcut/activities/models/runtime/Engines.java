@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -145,6 +146,21 @@ public final class Engines {
                         ? "this PyTorch has no kernels for this GPU; install torch 2.7.1 from the index cu126 for a V100 or"
                                 + " an older GPU, and from cu128 for a newer one"
                         : reason);
+    }
+
+    /**
+     * Makes PyTorch, which is loaded, compute on the calling thread alone. Its other threads cost a very small network more than they do for it.
+     *
+     * @return undoes that, on the same thread
+     */
+    public static Runnable useOneThread() {
+        int threads = JniUtils.getNumThreads();
+        JniUtils.setNumThreads(1);
+        // The number holds for its caller, and for threads that use PyTorch for the first time later. These get the old
+        // one back.
+        CompletableFuture.runAsync(() -> JniUtils.setNumThreads(threads), work -> new Thread(work).start())
+                .join();
+        return () -> JniUtils.setNumThreads(threads);
     }
 
     /** Gives back the GPU memory that PyTorch keeps for later arrays, since ONNX Runtime cannot use it. */

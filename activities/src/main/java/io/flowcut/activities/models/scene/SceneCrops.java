@@ -20,7 +20,7 @@ final class SceneCrops {
     /** The shares of crops around a deleted object, a hard negative and an object. The others lie anywhere. */
     private static final double AT_NEGATIVES = 0.15;
 
-    private static final double AT_HARD_NEGATIVES = 0.25;
+    private static final double AT_HARD_NEGATIVES = 0.3;
     private static final double AT_OBJECTS = 0.5;
 
     /** The share of the remaining crops that come from frames with the teacher's labels. */
@@ -29,7 +29,7 @@ final class SceneCrops {
     /** The logarithms of the largest changes of size and of contrast. */
     private static final double ZOOM = 0.35;
 
-    private static final double GAIN = 0.5;
+    private static final double GAIN = 0.35;
     private static final double SHEAR = 0.1;
 
     /** In sides of the crop: the amplitude of the waves that bend it, and how far objects lie from where they are aimed at. */
@@ -101,8 +101,11 @@ final class SceneCrops {
 
     Crop next(SplittableRandom random) {
         // Mild changes keep size and brightness as cues for the classes.
-        double strength = random.nextDouble(0.3, 1.3);
-        Place place = place(random);
+        double strength = random.nextDouble(0.1, 1.3);
+        List<Place> wrong = !negatives.isEmpty() && random.nextDouble() < AT_NEGATIVES
+                ? negatives
+                : random.nextDouble() < AT_HARD_NEGATIVES ? hard : List.of();
+        Place place = wrong.isEmpty() ? place(random) : any(wrong, random);
         SceneImage image = place.image();
         Crop crop = new Crop(
                 width,
@@ -117,7 +120,10 @@ final class SceneCrops {
         }
         double x = random.nextDouble(SCATTER, 1 - SCATTER) * width;
         double y = random.nextDouble(SCATTER, 1 - SCATTER) * height;
-        for (int left = random.nextDouble() < PASTING ? 1 + random.nextInt(MOST_PASTED) : 0; left > 0; left--) {
+        // Pasted objects would cover what a negative is to teach.
+        for (int left = wrong.isEmpty() && random.nextDouble() < PASTING ? 1 + random.nextInt(MOST_PASTED) : 0;
+                left > 0;
+                left--) {
             Place object = any(any(given, random), random);
             paste(crop, object, warp(object, near(x, random), near(y, random), strength, random), random);
         }
@@ -126,12 +132,7 @@ final class SceneCrops {
     }
 
     private Place place(SplittableRandom random) {
-        if (!negatives.isEmpty() && random.nextDouble() < AT_NEGATIVES) {
-            return any(negatives, random);
-        }
-        if (!hard.isEmpty() && random.nextDouble() < AT_HARD_NEGATIVES) {
-            return any(hard, random);
-        }
+
         boolean own = !found.isEmpty() && random.nextDouble() < SELF_TAUGHT;
         if (random.nextDouble() < AT_OBJECTS) {
             return any(own ? found : any(given, random), random);
@@ -180,14 +181,16 @@ final class SceneCrops {
         return wave;
     }
 
-    /** Adds the normalised colour of a pixel of the crop, which is 0 beyond the frame. */
+    /** Adds the normalised colour of a pixel of the crop, with the border of the frame repeated. */
     private void read(SceneImage image, float[] source, int pixel, float[] pixels) {
-        int left = (int) Math.floor(source[2 * pixel]);
-        int top = (int) Math.floor(source[2 * pixel + 1]);
+        float across = Math.max(0, Math.min(image.width() - 1, source[2 * pixel]));
+        float down = Math.max(0, Math.min(image.height() - 1, source[2 * pixel + 1]));
+        int left = (int) across;
+        int top = (int) down;
         float unit = (float) (1 / view.contrast());
-        for (int y = Math.max(0, top); y <= Math.min(image.height() - 1, top + 1); y++) {
-            for (int x = Math.max(0, left); x <= Math.min(image.width() - 1, left + 1); x++) {
-                float weight = unit * (1 - Math.abs(source[2 * pixel] - x)) * (1 - Math.abs(source[2 * pixel + 1] - y));
+        for (int y = top; y <= Math.min(image.height() - 1, top + 1); y++) {
+            for (int x = left; x <= Math.min(image.width() - 1, left + 1); x++) {
+                float weight = unit * (1 - Math.abs(across - x)) * (1 - Math.abs(down - y));
                 for (int c = 0; c < 3; c++) {
                     pixels[3 * pixel + c] +=
                             weight * ((image.rgb()[3 * (y * image.width() + x) + c] & 0xff) - view.mean()[c]);
@@ -234,10 +237,10 @@ final class SceneCrops {
     /** Changes contrast, brightness and tint, and adds noise. */
     private void relight(float[] pixels, double strength, SplittableRandom random) {
         double gain = Math.exp(strength * random.nextDouble(-GAIN, GAIN));
-        double[] across = DoubleStream.of(wave(strength * GAIN / 2, random))
+        double[] across = DoubleStream.of(wave(strength * GAIN / 3, random))
                 .map(Math::exp)
                 .toArray();
-        double[] down = DoubleStream.of(wave(strength * GAIN / 2, random))
+        double[] down = DoubleStream.of(wave(strength * GAIN / 3, random))
                 .map(Math::exp)
                 .toArray();
         double brightness = (BRIGHTNESS + BRIGHTNESS_LEVELS / view.contrast()) * random.nextGaussian();

@@ -80,7 +80,7 @@ public final class SceneGraph {
         graph.write(file);
     }
 
-    /** The frame gets a margin of its mean colour, as in training. */
+    /** The border of the frame is repeated, as in training. A margin of one colour would cut shapes out of what reaches the border. */
     private Value predict(SceneNetwork network, Value frames) {
         int margin = SceneNetwork.COARSEST;
         Value images = frames.resize(pixels)
@@ -89,7 +89,9 @@ public final class SceneGraph {
         Value after = pixels.apply("Neg").apply("Mod", graph.integers(margin)).add(graph.integers(margin));
         Value first = graph.integers(margin / SceneNetwork.STRIDE, margin / SceneNetwork.STRIDE);
         return network.export(images.apply(
-                        "Pad", graph.integers(0, 0, margin, margin, 0, 0).concat(0, after)))
+                        "Pad",
+                        Map.of("mode", "edge"),
+                        graph.integers(0, 0, margin, margin, 0, 0).concat(0, after)))
                 .apply("Slice", first, first.add(cells), graph.integers(2, 3));
     }
 

@@ -93,7 +93,7 @@ record SceneImage(
         mask.forEachPixel(pixel -> {
             for (int y = pixel / width - RIM; y <= pixel / width + RIM; y++) {
                 for (int x = pixel % width - RIM; x <= pixel % width + RIM; x++) {
-                    if (owner(x, y) < 0) {
+                    if (has(x, y) && owner(x, y) < 0) {
                         owners[y * width + x] = BACKGROUND;
                     }
                 }
@@ -107,9 +107,12 @@ record SceneImage(
         mask.forEachPixel(pixel -> owners[pixel] = owners[pixel] > 0 ? owners[pixel] : value);
     }
 
-    /** Beyond the frame lies background. */
     int owner(int x, int y) {
-        return x < 0 || y < 0 || x >= width || y >= height ? BACKGROUND : owners[y * width + x];
+        return has(x, y) ? owners[y * width + x] : IGNORED;
+    }
+
+    private boolean has(int x, int y) {
+        return x >= 0 && y >= 0 && x < width && y < height;
     }
 
     /** The share of a mask whose owners pass a test. */

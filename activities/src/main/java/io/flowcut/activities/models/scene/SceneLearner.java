@@ -9,6 +9,7 @@ import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
@@ -64,6 +65,7 @@ final class SceneLearner implements Learner {
     private final Pair networks;
     private @Nullable SceneCrops crops;
     private long cropsPhase;
+    private Runnable restoreThreads = () -> {};
 
     private static final class Pair extends Layer {
         private static final String STUDENT = "student";
@@ -109,6 +111,7 @@ final class SceneLearner implements Learner {
 
     @Override
     public Layer start(NDManager manager) {
+        restoreThreads = Engines.useOneThread();
         networks.start(manager, config.loop().seed());
         networks.teacher.weights().values().forEach(weight -> weight.freeze(true));
         if (!earlier.isEmpty()) {
@@ -201,6 +204,7 @@ final class SceneLearner implements Learner {
 
     @Override
     public void close() {
+        restoreThreads.run();
         runtime.close();
     }
 }

@@ -135,7 +135,7 @@ final class SceneTeacher {
         return image;
     }
 
-    /** A square of background is as hard as its highest probability of foreground. */
+    /** A square of background is as hard as the square of its highest probability of foreground. */
     private void weigh(Seen seen, Box square) {
         float highest = Float.NEGATIVE_INFINITY;
         for (int y = square.top(); y < square.bottom(); y++) {
@@ -148,7 +148,7 @@ final class SceneTeacher {
             }
         }
         double before = squares.isEmpty() ? 0 : squares.lastKey();
-        squares.putIfAbsent(before + 1 / (1 + Math.exp(-highest)), Place.of(seen.image(), square, 0));
+        squares.putIfAbsent(before + Math.pow(1 + Math.exp(-highest), -2), Place.of(seen.image(), square, 0));
     }
 
     private List<Place> hardPlaces() {
