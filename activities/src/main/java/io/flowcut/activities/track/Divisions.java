@@ -1,6 +1,7 @@
 package io.flowcut.activities.track;
 
 import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.MasksByFrame.Seen;
@@ -8,6 +9,8 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
+import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,7 +26,8 @@ import java.util.stream.IntStream;
  * Decides what it means when a track begins inside another one of its shot.
  *
  * <ul>
- *   <li>If the two soon become one again, the model had cut one object in two. They are joined.
+ *   <li>If the two soon become one again, the model had cut one object in two. They are joined. So is a much smaller one that never leaves the other,
+ *       such as a wing that is spread.
  *   <li>If the other one was as large as two objects, or had swallowed a track, two individuals have parted. Nothing changes.
  *   <li>Otherwise, if the parts are of similar size and last, the object has divided. Its track ends, and is the parent of two new ones.
  * </ul>
@@ -48,6 +52,12 @@ final class Divisions {
 
     private static final double SWALLOWED = 1.25;
 
+    /** The largest median area of a limb relative to its body, and the share of some frames in which they must touch. */
+    private static final double LIMB = 0.6;
+
+    private static final double ATTACHED = 0.85;
+    private static final int SAMPLES = 16;
+
     private final List<Track> tracks;
     private final MasksByFrame<Track> masks;
 
@@ -64,6 +74,7 @@ final class Divisions {
     private List<Track> rejoined(MaskSpill spill, Runnable alive) {
         Map<Integer, Integer> ids = new HashMap<>();
         for (Track part : inOrder()) {
+            body(part).ifPresent(body -> ids.put(part.id(), ids.getOrDefault(body.id(), body.id())));
             origin(part).map(Seen::track).ifPresent(whole -> {
                 Track first = whole.span().end() < part.span().end() ? whole : part;
                 int other = first.id() == part.id() ? whole.id() : part.id();
@@ -120,6 +131,49 @@ final class Divisions {
                 .mapToObj(back -> around(first.mask(), first.frame() - back))
                 .flatMap(Optional::stream)
                 .findFirst();
+    }
+
+    /** The track that this one is a limb of. What was there from the start, or enters at the border, is an object of its own. */
+    private Optional<Track> body(Track limb) {
+        TrackMask first = limb.masks().get(0);
+        Box near = first.mask().box().grown(1, 1);
+        if (first.frame() == 0
+                || !near.within(new Box(0, 0, first.mask().width(), first.mask().height()))
+                        .equals(near)) {
+            return Optional.empty();
+        }
+        FrameRange span = limb.span();
+        List<TrackMask> samples = IntStream.range(0, SAMPLES)
+                .mapToObj(i -> limb.masks().get((int) ((long) i * limb.masks().size() / SAMPLES)))
+                .toList();
+        return masks.at(first.frame()).stream()
+                .filter(seen -> seen.track().id() != limb.id()
+                        && seen.track().className().equals(limb.className()))
+                .filter(seen -> touch(first.mask(), seen.pixels()))
+                .map(Seen::track)
+                .filter(body -> area(limb, span.first(), span.end()) < LIMB * area(body, span.first(), span.end()))
+                .filter(body ->
+                        samples.stream().filter(mask -> hangsOn(mask, body)).count() > ATTACHED * SAMPLES)
+                .findFirst();
+    }
+
+    private static boolean hangsOn(TrackMask limb, Track body) {
+        TrackMask mask =
+                body.masks().get(Math.min(body.masks().size() - 1, TrackMask.before(body.masks(), limb.frame())));
+        return mask.frame() == limb.frame() && touch(limb.mask(), mask.mask());
+    }
+
+    /** Whether a step of a tenth of its size brings a mask onto another. */
+    private static boolean touch(Rle one, Rle other) {
+        int step = (int) Math.ceil(Math.sqrt((double) one.area()) / 10) + 1;
+        if (!one.box().grown(step, step).meets(other.box())) {
+            return false;
+        }
+        BoxedMask moving = BoxedMask.of(one);
+        BoxedMask still = BoxedMask.of(other);
+        return IntStream.of(-step, step)
+                .anyMatch(by -> moving.moved(by, 0).iou(still) > 0
+                        || moving.moved(0, by).iou(still) > 0);
     }
 
     private Optional<Seen<Track>> fate(Track track) {

@@ -93,6 +93,14 @@ class IndividualsTest {
     }
 
     @Test
+    void aSmallPartThatAppearsOnAnObjectAndNeverLeavesItIsALimb() {
+        List<Track> tracks =
+                track(t -> t < 20 ? new int[] {100 + t, 124 + t} : new int[] {100 + t, 124 + t, 124 + t, 134 + t});
+        assertThat(tracks).extracting(IndividualsTest::story).containsExactly("0-40");
+        assertThat(tracks.get(0).masks().get(30).mask().box().width()).isEqualTo(34);
+    }
+
+    @Test
     void anObjectThatIsCutInTwoForAMomentStaysOne() {
         List<Track> tracks = track(t -> t >= 20 && t < 24 ? new int[] {100, 112, 112, 124} : new int[] {100, 124});
         assertThat(tracks).extracting(IndividualsTest::story).containsExactly("0-40");

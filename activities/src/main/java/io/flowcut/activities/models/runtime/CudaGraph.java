@@ -100,7 +100,8 @@ public final class CudaGraph {
     private static ModelProto ofOwn(ModelProto model) {
         GraphProto.Builder graph = model.getGraph().toBuilder().clearNode();
         for (NodeProto node : model.getGraph().getNodeList()) {
-            if (node.getOpType().equals("Resize")) {
+            // Only the one with antialiasing is given its sizes, as a fourth input.
+            if (node.getOpType().equals("Resize") && node.getInputCount() == 4) {
                 resizeByProducts(node, graph);
             } else {
                 graph.addNode(node);

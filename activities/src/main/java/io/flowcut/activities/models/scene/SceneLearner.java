@@ -143,7 +143,6 @@ final class SceneLearner implements Learner {
                     .arrays()
                     .forEach((name, array) ->
                             EngineArrays.set(Objects.requireNonNull(teacher.get(name)), EngineArrays.tensor(array)));
-            crops = null;
         }
         SceneCrops source = crops == null || cropsPhase != phase ? crops(phase) : crops;
         crops = source;
@@ -182,6 +181,11 @@ final class SceneLearner implements Learner {
 
     private SceneGraph graph(SceneNetwork network, SceneView seen) {
         return new SceneGraph(network, seen, clips.classes(), config.network().queries());
+    }
+
+    @Override
+    public List<String> terms() {
+        return List.of("class", "mask", "offset");
     }
 
     @Override

@@ -144,7 +144,6 @@ final class SceneLoss {
         return centres;
     }
 
-    /** The terms go by the names that all learners report: the class, the mask, and in the place of the dice loss the offsets. */
     private MaskLoss.Terms compare(Pass pass, NDList output) {
         int cells = foreground.length;
         NDArray covered = pass.constant(foreground, cells, 1);

@@ -77,8 +77,13 @@ final class SceneTeacher {
         List<Seen> labelled = given.stream().map(this::look).toList();
         labelled.forEach(this::compare);
         return new SceneCrops.Lesson(
-                labelled.stream().map(this::label).toList(),
-                unlabelled.stream().map(this::look).map(this::label).toList(),
+                labelled.stream()
+                        .map(seen -> label(seen, SceneImage.UNLABELLED))
+                        .toList(),
+                unlabelled.stream()
+                        .map(this::look)
+                        .map(seen -> label(seen, SceneImage.BACKGROUND))
+                        .toList(),
                 hardPlaces());
     }
 
@@ -106,7 +111,8 @@ final class SceneTeacher {
         }
     }
 
-    private SceneImage label(Seen seen) {
+    /** @param empty what unlabelled pixels become in which the teacher sees nothing, if a complete frame has taught it */
+    private SceneImage label(Seen seen, short empty) {
         SceneImage image = seen.image();
         double least = complete ? CONFIDENT : Math.max(CONFIDENT, ALIKE * givenScores.getAverage());
         List<Found> open = new ArrayList<>(seen.instances());
@@ -123,8 +129,8 @@ final class SceneTeacher {
         }
         for (int i = 0; complete && i < image.owners().length; i++) {
             if (image.owners()[i] == SceneImage.UNLABELLED) {
-                boolean empty = seen.logit(i % image.width(), i / image.width()) < EMPTY;
-                image.owners()[i] = empty ? SceneImage.BACKGROUND : SceneImage.IGNORED;
+                boolean nothing = seen.logit(i % image.width(), i / image.width()) < EMPTY;
+                image.owners()[i] = nothing ? empty : SceneImage.IGNORED;
             }
         }
         for (int top = 0; top < image.height(); top += SQUARE) {

@@ -4,6 +4,7 @@ import ai.djl.ndarray.NDManager;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** One kind of network with its data and its loss: all that a training session needs to know of it. */
@@ -17,6 +18,11 @@ public interface Learner extends AutoCloseable {
      * @param random for what is random in the loss
      */
     MaskLoss.Terms loss(Pass pass, long position, SplittableRandom random);
+
+    /** The names of the three terms of its loss. */
+    default List<String> terms() {
+        return List.of("class", "mask", "dice");
+    }
 
     /** Writes what a model folder holds beside the trained weights. */
     void export(Path folder, long step);

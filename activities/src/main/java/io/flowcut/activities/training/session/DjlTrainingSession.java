@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
@@ -207,10 +208,10 @@ public final class DjlTrainingSession implements TrainingSession {
         int layers = terms.length / 3;
         Map<String, Double> named = new LinkedHashMap<>();
         double last = 0;
-        String[] names = {"class", "mask", "dice"};
-        for (int i = 0; i < names.length; i++) {
+        List<String> names = learner.terms();
+        for (int i = 0; i < names.size(); i++) {
             double value = terms[(i + 1) * layers - 1];
-            named.put(names[i], value);
+            named.put(names.get(i), value);
             last += value;
         }
         double total = sum(terms);

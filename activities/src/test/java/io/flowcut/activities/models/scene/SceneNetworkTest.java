@@ -8,10 +8,12 @@ import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import com.google.common.collect.Maps;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.architecture.Texture;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.CudaGraphs;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Network;
@@ -21,6 +23,7 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.workflows.video.Box;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -81,6 +84,21 @@ class SceneNetworkTest {
         assertThat(run(new byte[2 * 45 * 101 * 3], 2, 45, 101, 3))
                 .hasToString("[[2, 1000], [2, 18, 40], [2, 1000, 2]]");
         assertThat(run(new byte[3], 1, 1, 1, 3)).hasToString("[[1, 1000], [1, 2, 2], [1, 1000, 2]]");
+    }
+
+    @Test
+    void forAGpuItHasAKernelForEachNode() throws IOException {
+        SceneNetwork network = new SceneNetwork(4, 1);
+        network.start(manager, 5);
+        new SceneGraph(network, new SceneView(0.4, new float[3], 50, 4), List.of("a"), 10)
+                .write(folder.resolve("model.onnx"));
+        byte[] pixels = new Texture(100, 50).part(0, 0, 100, 50, false).pixels();
+        assertThat(CudaGraphs.run(
+                                CudaGraphs.rewritten(folder.resolve("model.onnx")),
+                                graph -> graph.run(pixels, 1, 50, 100, 3))
+                        .get(0)
+                        .values())
+                .containsExactly(run(pixels, 1, 50, 100, 3).get(0).values(), offset(1e-3f));
     }
 
     @Test
