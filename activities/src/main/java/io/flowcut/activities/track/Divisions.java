@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  * <ul>
  *   <li>If the two soon become one again, the model had cut one object in two. They are joined. So is a much smaller one that never leaves the other,
  *       such as a wing that is spread.
- *   <li>If the other one was as large as two objects, or had swallowed a track, two individuals have parted. Nothing changes.
+ *   <li>If the other one was as large as two objects, had swallowed a track or touched one that has just ended, two individuals have parted. Nothing changes.
  *   <li>Otherwise, if the parts are of similar size and last, the object has divided. Its track ends, and is the parent of two new ones.
  * </ul>
  */
@@ -55,7 +55,7 @@ final class Divisions {
     /** The largest median area of a limb relative to its body, and the share of some frames in which they must touch. */
     private static final double LIMB = 0.6;
 
-    private static final double ATTACHED = 0.85;
+    private static final double ATTACHED = 0.7;
     private static final int SAMPLES = 16;
 
     private final List<Track> tracks;
@@ -146,21 +146,23 @@ final class Divisions {
         List<TrackMask> samples = IntStream.range(0, SAMPLES)
                 .mapToObj(i -> limb.masks().get((int) ((long) i * limb.masks().size() / SAMPLES)))
                 .toList();
-        return masks.at(first.frame()).stream()
-                .filter(seen -> seen.track().id() != limb.id()
-                        && seen.track().className().equals(limb.className()))
-                .filter(seen -> touch(first.mask(), seen.pixels()))
-                .map(Seen::track)
+        return onlyNeighbour(limb, first)
+                .filter(body -> body.className().equals(limb.className()))
                 .filter(body -> area(limb, span.first(), span.end()) < LIMB * area(body, span.first(), span.end()))
-                .filter(body ->
-                        samples.stream().filter(mask -> hangsOn(mask, body)).count() > ATTACHED * SAMPLES)
-                .findFirst();
+                .filter(body -> samples.stream()
+                                .flatMap(mask -> onlyNeighbour(limb, mask).stream())
+                                .filter(other -> other.id() == body.id())
+                                .count()
+                        > ATTACHED * SAMPLES);
     }
 
-    private static boolean hangsOn(TrackMask limb, Track body) {
-        TrackMask mask =
-                body.masks().get(Math.min(body.masks().size() - 1, TrackMask.before(body.masks(), limb.frame())));
-        return mask.frame() == limb.frame() && touch(limb.mask(), mask.mask());
+    /** In a crowd, all that is small touches something larger. */
+    private Optional<Track> onlyNeighbour(Track track, TrackMask mask) {
+        List<Track> touched = masks.at(mask.frame()).stream()
+                .filter(seen -> seen.track().id() != track.id() && touch(mask.mask(), seen.pixels()))
+                .map(Seen::track)
+                .toList();
+        return touched.size() == 1 ? Optional.of(touched.get(0)) : Optional.empty();
     }
 
     /** Whether a step of a tenth of its size brings a mask onto another. */
@@ -194,7 +196,7 @@ final class Divisions {
         return Math.min(parent.track().span().end(), child.span().end()) >= start + LASTING
                 && parent.track().span().first() + LASTING <= parent.mask().frame() + 1
                 && Math.min(one, other) > BALANCED * Math.max(one, other)
-                && one < SHRUNK * parent.pixels().area();
+                && one < SHRUNK * Math.max((double) parent.pixels().area(), area(parent.track(), start - BRIEF, start));
     }
 
     private boolean isPair(Seen<Track> parent, Track child) {
@@ -212,8 +214,11 @@ final class Divisions {
         return (areas.length > 0 && own > PAIR * Median.of(areas))
                 || others.stream().anyMatch(track -> {
                     int gone = track.span().end();
-                    return gone < end
-                            && fate(track)
+                    TrackMask last = track.masks().get(track.masks().size() - 1);
+                    if (gone > end - LASTING) {
+                        return gone <= end && track.masks().size() > 2 * LASTING && touch(last.mask(), parent.pixels());
+                    }
+                    return fate(track)
                                     .filter(into -> into.track().id() == whole.id())
                                     .isPresent()
                             && area(whole, gone, gone + LASTING) > SWALLOWED * area(whole, gone - BRIEF, gone);

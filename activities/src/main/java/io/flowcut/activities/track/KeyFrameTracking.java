@@ -17,6 +17,7 @@ import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,7 +43,7 @@ final class KeyFrameTracking {
     private final MaskSpill spill;
     private final TrackBuilder builder;
     private final boolean prompts;
-    private final boolean disjoint;
+    private final boolean individuals;
 
     /** The objects whose identities the user gave, which need no matching. */
     private final TrackSheet given;
@@ -69,7 +70,7 @@ final class KeyFrameTracking {
         this.spill = spill;
         builder = new TrackBuilder(config, rules, spill);
         prompts = rules.prompts();
-        disjoint = rules.individuals();
+        individuals = rules.individuals();
         given = new TrackSheet(spill);
     }
 
@@ -103,7 +104,7 @@ final class KeyFrameTracking {
             Optional<FlowField> forward = FlowPath.chain(
                     since.stream().map(motion -> motion.flow().forward()).toList());
             List<FrameObject> open = new ArrayList<>();
-            for (FrameObject object : prompts || disjoint ? waiting.objects() : distinct(waiting.objects())) {
+            for (FrameObject object : prompts || individuals ? waiting.objects() : distinct(waiting.objects())) {
                 if (Identity.isGiven(object.identity())) {
                     String name = object.category();
                     given.add(
@@ -151,7 +152,10 @@ final class KeyFrameTracking {
         List<Track> tracks = new ArrayList<>(given.tracks());
         int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
         for (Track track : builder.finish()) {
-            if (prompts || track.masks().stream().anyMatch(mask -> mask.score() >= CONFIDENT)) {
+            DoubleSummaryStatistics scores =
+                    track.masks().stream().mapToDouble(TrackMask::score).summaryStatistics();
+            // Over all frames, most false objects would be confident once.
+            if (prompts || (individuals ? scores.getAverage() : scores.getMax()) >= CONFIDENT) {
                 tracks.add(track.numbered(++last));
             }
         }

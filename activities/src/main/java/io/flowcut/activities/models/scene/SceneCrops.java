@@ -26,10 +26,11 @@ final class SceneCrops {
     /** The share of the remaining crops that come from frames with the teacher's labels. */
     private static final double SELF_TAUGHT = 0.55;
 
-    /** The logarithms of the largest changes of size and of contrast. */
+    /** The logarithms of the largest changes of size, and of the largest loss and gain of contrast. Faint objects would be learned from faint background. */
     private static final double ZOOM = 0.35;
 
-    private static final double GAIN = 0.35;
+    private static final double FADE = 0.35;
+    private static final double GAIN = 0.8;
     private static final double SHEAR = 0.1;
 
     /** In sides of the crop: the amplitude of the waves that bend it, and how far objects lie from where they are aimed at. */
@@ -236,11 +237,11 @@ final class SceneCrops {
 
     /** Changes contrast, brightness and tint, and adds noise. */
     private void relight(float[] pixels, double strength, SplittableRandom random) {
-        double gain = Math.exp(strength * random.nextDouble(-GAIN, GAIN));
-        double[] across = DoubleStream.of(wave(strength * GAIN / 3, random))
+        double gain = Math.exp(strength * random.nextDouble(-FADE, GAIN));
+        double[] across = DoubleStream.of(wave(strength * FADE / 2, random))
                 .map(Math::exp)
                 .toArray();
-        double[] down = DoubleStream.of(wave(strength * GAIN / 3, random))
+        double[] down = DoubleStream.of(wave(strength * FADE / 2, random))
                 .map(Math::exp)
                 .toArray();
         double brightness = (BRIGHTNESS + BRIGHTNESS_LEVELS / view.contrast()) * random.nextGaussian();

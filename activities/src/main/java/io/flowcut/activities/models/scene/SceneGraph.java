@@ -95,7 +95,7 @@ public final class SceneGraph {
                 .apply("Slice", first, first.add(cells), graph.integers(2, 3));
     }
 
-    /** An instance's score is its mean probability of foreground, times how much closer its votes lie together than its cells. */
+    /** An instance's score is its mean probability of foreground, times how much closer its votes lie together than its cells. Small ones have less. */
     private void group(int classCount, int count) {
         Value ones = graph.constant(1).apply("Expand", logits.lengths(0, 4));
         Value places = counted(ones, 2).concat(1, counted(ones, 3)).sub(graph.constant(1));
@@ -119,7 +119,7 @@ public final class SceneGraph {
                 variance.apply(flat(votes)).div(variance.apply(flat(places)).add(graph.constant(EPSILON)));
         Value scores = mean.apply(flat(logits).apply("Sigmoid"))
                 .mul(graph.constant(1).sub(scatter).apply("Relu"))
-                .mul(areas.greater(graph.constant(view.leastCells())))
+                .mul(areas.div(graph.constant(view.smallCells())).apply("Sqrt").apply("Min", graph.constant(1)))
                 .mul(counted(bins.add(graph.constant(1)), 2).greater(graph.constant(1)));
         List<Value> best = scores.apply("TopK", 2, ALONG_CELLS, graph.integers(count));
         Value found = best.get(0).greater(graph.constant(0));

@@ -24,6 +24,9 @@ final class SceneTeacher {
     /** The score from which an instance is taught. */
     private static final double CONFIDENT = 0.62;
 
+    /** The score below which it is not even a mistake. */
+    private static final double SPECK = 0.1;
+
     /** Without a complete frame, nothing would correct a false object. It then needs this share of the score of the labelled ones. */
     private static final double ALIKE = 0.9;
 
@@ -92,7 +95,7 @@ final class SceneTeacher {
                 network.run("a frame", graph -> graph.run(image.rgb(), 1, image.height(), image.width(), 3));
         Tensor classes = outputs.get(2);
         List<Found> instances = new ArrayList<>();
-        LabelMasks.of(outputs, 0, 0, image.width(), image.height()).forEach((index, object) -> {
+        LabelMasks.of(outputs, 0, SPECK, image.width(), image.height()).forEach((index, object) -> {
             int category = Tensor.argmax(classes.values(), index * classes.length(2), classes.length(2));
             instances.add(new Found(object.mask(), object.score(), category));
         });

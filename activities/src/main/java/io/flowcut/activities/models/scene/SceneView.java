@@ -1,9 +1,11 @@
 package io.flowcut.activities.models.scene;
 
+import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.models.scene.SceneImage.Instance;
 import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.activities.objects.FrameObject;
 import java.util.List;
-import java.util.LongSummaryStatistics;
+import java.util.stream.Collectors;
 
 /**
  * How the network sees the frames of a scene.
@@ -11,9 +13,9 @@ import java.util.LongSummaryStatistics;
  * @param scale the factor by which they are resized
  * @param mean red, green and blue, which are subtracted
  * @param contrast the levels that they are then divided by
- * @param leastCells the area that an instance must exceed
+ * @param smallCells the area below which an instance loses score
  */
-record SceneView(double scale, float[] mean, double contrast, double leastCells) {
+record SceneView(double scale, float[] mean, double contrast, double smallCells) {
     /** Frames are enlarged at most by this factor, and only up to so many pixels. */
     private static final double LARGEST_SCALE = 2;
 
@@ -25,10 +27,8 @@ record SceneView(double scale, float[] mean, double contrast, double leastCells)
     /** Nine objects in ten are seen at no more than this multiple of the chosen size. */
     private static final double LARGEST = 1.75;
 
-    /** The least area of an instance, as a share of the smallest labelled one and in cells. The lower one counts. */
-    private static final double SMALLEST = 0.3;
-
-    private static final double SMALLEST_CELLS = 24;
+    /** An instance is small below this share of the median area in the class with the smallest objects. */
+    private static final double SMALL = 0.5;
 
     /** The scale at which the objects of some frames have a size, which is about the root of their area. */
     static double scale(List<WholeFrame> frames, int objectSize) {
@@ -70,14 +70,27 @@ record SceneView(double scale, float[] mean, double contrast, double leastCells)
                 objects += image.owners()[i / 3] > 0 ? difference * difference : 0;
             }
         }
-        LongSummaryStatistics areas = SceneImage.areas(images);
-        double contrast = Math.sqrt(Math.max(all / count, objects / Math.max(1, areas.getSum())) / 3);
-        double smallest = SMALLEST * areas.getMin() / SceneNetwork.STRIDE / SceneNetwork.STRIDE;
-        return new SceneView(scale, mean, Math.max(1, contrast), Math.min(SMALLEST_CELLS, smallest));
+
+        double contrast = Math.sqrt(Math.max(
+                        all / count,
+                        objects / Math.max(1, SceneImage.areas(images).getSum()))
+                / 3);
+        double usual = images.stream()
+                .flatMap(image -> image.objects().stream())
+                .collect(Collectors.groupingBy(Instance::category))
+                .values()
+                .stream()
+                .mapToDouble(own -> Median.of(own.stream()
+                        .mapToDouble(object -> (double) object.mask().area())
+                        .toArray()))
+                .min()
+                .orElseThrow();
+        return new SceneView(
+                scale, mean, Math.max(1, contrast), SMALL * usual / SceneNetwork.STRIDE / SceneNetwork.STRIDE);
     }
 
     /** The same for frames that are resized already. */
     SceneView resized() {
-        return new SceneView(1, mean, contrast, leastCells);
+        return new SceneView(1, mean, contrast, smallCells);
     }
 }
