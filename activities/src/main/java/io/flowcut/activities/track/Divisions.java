@@ -99,8 +99,14 @@ final class Divisions {
         Map<Integer, Integer> parents = new HashMap<>();
         int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
         for (Track child : inOrder()) {
-            Optional<Seen<Track>> origin =
-                    origin(child).filter(parent -> divides(parent, child) && !isPair(parent, child));
+            Optional<Seen<Track>> origin = origin(child)
+                    .filter(parent -> divides(parent, child) && !isPair(parent, child))
+                    .filter(parent -> {
+                        // What has just been born does not divide.
+                        int frame = parent.mask().frame();
+                        return piece.applyAsInt(parent.track().id(), frame)
+                                == piece.applyAsInt(parent.track().id(), frame - LASTING);
+                    });
             if (origin.isPresent()) {
                 int id = origin.get().track().id();
                 int frame = origin.get().mask().frame();
