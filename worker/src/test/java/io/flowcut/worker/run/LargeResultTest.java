@@ -9,11 +9,13 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.HtmlReport;
@@ -71,13 +73,15 @@ class LargeResultTest {
 
     private static ArtifactRef outcomes(ArtifactStore store) {
         ArtifactRef tracks = JsonLines.store(store, List.of());
+        ArtifactRef index = StoredJson.write(
+                store, new VideoIndex.Folder(List.of(new VideoIndex.Frame("00000.png", "0".repeat(64))), null));
         Outcomes outcomes = new Outcomes(store);
         Optional<ArtifactRef> root = Optional.empty();
         for (int first = 0; first < VIDEOS; first += BATCH) {
             List<VideoOutcome> batch = new ArrayList<>();
             for (int i = first; i < Math.min(first + BATCH, VIDEOS); i++) {
                 VideoSource source = new VideoSource("video-" + i, "file:/videos/video-" + i, Optional.empty());
-                VideoInfo info = new VideoInfo(source, "0".repeat(64), 1, 4, 4, tracks, List.of());
+                VideoInfo info = new VideoInfo(source, "0".repeat(64), 1, 4, 4, index, List.of());
                 VideoResult result = new VideoResult(
                         info,
                         tracks,
