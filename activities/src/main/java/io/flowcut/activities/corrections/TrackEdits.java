@@ -75,15 +75,19 @@ public final class TrackEdits {
     }
 
     public void name(int id, String category) {
-        if (checked.containsKey(id)) {
+        if (learned ? checked.containsKey(id) : isMarkedOnly(id)) {
             vouch(id, category, Map.of());
         } else if (learned) {
             // The next model's track is known by this mask.
             TrackMask surest = Collections.max(track(id).masks(), Comparator.comparingDouble(TrackMask::score));
             vouch(id, category, Map.of(surest.frame(), surest.mask()));
         } else {
-            put(id, masks(id), category, layers(id));
+            vouchForAll(id, category);
         }
+    }
+
+    private void vouchForAll(int id, String category) {
+        store(CheckedTrack.of(id, masks(id), category, layers(id)).track(), category, layers(id), /* open= */ false);
     }
 
     public void delete(int id) {
@@ -119,7 +123,7 @@ public final class TrackEdits {
         if (frame <= masks.firstKey() || frame > masks.lastKey()) {
             throw badInput("track " + id, "it is not seen on both sides of this frame");
         }
-        put(free(), masks.tailMap(frame, true), track(id).className(), layers(id));
+        put(free(), masks.tailMap(frame, true), track(id).className(), layers(id), /* open= */ false);
         reshape(id, masks.headMap(frame, false));
     }
 
@@ -229,8 +233,7 @@ public final class TrackEdits {
             if (single || (seen.size() < track.masks().size() && (learned || checked.containsKey(id)))) {
                 vouch(id, category(id), seen);
             } else {
-                CheckedTrack whole = CheckedTrack.of(id, masks(id), category(id), layers(id));
-                store(whole.track(), whole.category(), whole.layers(), /* open= */ false);
+                vouchForAll(id, category(id));
             }
         }
     }
@@ -284,12 +287,8 @@ public final class TrackEdits {
         String category = track(id).className();
         delete(id);
         if (!masks.isEmpty()) {
-            put(id, masks, category, layers);
+            put(id, masks, category, layers, /* open= */ false);
         }
-    }
-
-    private void put(int id, NavigableMap<Integer, Rle> masks, String category, Map<Integer, Integer> layers) {
-        put(id, masks, category, layers, /* open= */ false);
     }
 
     private void put(

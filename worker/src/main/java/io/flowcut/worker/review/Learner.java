@@ -61,7 +61,7 @@ public final class Learner implements Job.Listener, AutoCloseable {
     synchronized void start() {
         if (!isRunning()) {
             stop = new StopSignal();
-            status = new Status(State.RUNNING, "Preparing…", 0, 0);
+            status = new Status(State.RUNNING, "Stage 1 of 3, collecting your labels…", 0, 0);
         }
     }
 
@@ -111,15 +111,11 @@ public final class Learner implements Job.Listener, AutoCloseable {
 
     @Override
     public void progress(JobStatus job) {
-        String stage = switch (job.stage()) {
-            case "label", "assemble" -> "1 of 3: collecting your labels";
-            case "train" -> "2 of 3: training the model";
-            case "predict", "compare" -> "3 of 3: labelling the videos";
-            default -> "";
-        };
-        String counts = job.total() > 0 ? ", " + job.done() + " of " + job.total() + " " + job.unit() : "…";
-        if (!stage.isEmpty()) {
-            status = new Status(State.RUNNING, "Stage " + stage + counts, job.done(), job.total());
+        boolean training = job.stage().equals("train");
+        if (training || job.stage().equals("predict")) {
+            String counts = job.total() > 0 ? ": " + job.done() + " of " + job.total() + " " + job.unit() : "…";
+            String stage = training ? "Stage 2 of 3, training the model" : "Stage 3 of 3, labelling the videos";
+            status = new Status(State.RUNNING, stage + counts, job.done(), job.total());
         }
     }
 

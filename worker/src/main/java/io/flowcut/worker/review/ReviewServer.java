@@ -16,6 +16,7 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.handler.GracefulHandler;
+import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /** Serves the review of an output folder, until it is closed. */
@@ -124,15 +125,7 @@ public final class ReviewServer implements AutoCloseable {
     public void close() {
         try (storage;
                 review) {
-            stop();
-        }
-    }
-
-    private void stop() {
-        try {
-            server.stop();
-        } catch (Exception e) {
-            throw new IllegalStateException("the server does not stop", e);
+            LifeCycle.stop(server);
         }
     }
 }

@@ -60,7 +60,7 @@ export class Learning {
       this.#closed = "";
       this.#visited.clear();
     }
-    const left = this.#unsure().length;
+    const left = store.state.changes.unread ? 0 : this.#unsure().length;
     Object.assign(find("#learning"), { hidden: state === "IDLE" || state === this.#closed, className: `bar ${state}` });
     Object.assign(find("#learn-text"), { textContent: text, title: text });
     const bar = find("#learn-progress", HTMLProgressElement);

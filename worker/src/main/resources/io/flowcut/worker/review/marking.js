@@ -16,8 +16,8 @@ export class Marking {
    * @type {Set<Pointer & {video: string}>}
    */
   waiting = new Set();
-  /** The class of new objects, or empty. */
-  #name = "";
+  /** @type {string | undefined} */
+  #chosen;
   #player;
   #onChange;
 
@@ -28,6 +28,7 @@ export class Marking {
   constructor(player, onChange) {
     this.#player = player;
     this.#onChange = onChange;
+    store.addEventListener("tracks", () => this.#showClass());
     button("#mark", () => this.turn(!this.isOn));
   }
 
@@ -37,12 +38,23 @@ export class Marking {
     find("#mark").ariaPressed = String(on);
     find("#mark-tools").hidden = !on;
     find("#editor").classList.toggle("marking", on);
+    this.#showClass();
     this.#onChange();
+  }
+
+  /** The class of new objects, or empty. Until the person chooses, it is the only one that the labels have. */
+  get #name() {
+    const classes = store.state?.changes.classes ?? [];
+    return this.#chosen ?? (classes.length === 1 ? classes[0] : "");
   }
 
   /** @param {string} name the class of further objects; the same one again takes it back */
   preset(name) {
-    this.#name = name === this.#name ? "" : name;
+    this.#chosen = name === this.#chosen ? "" : name;
+    this.#showClass();
+  }
+
+  #showClass() {
     find("#mark-class").textContent = this.#name ? `Their class is “${this.#name}”.` : "N names the next ones.";
   }
 

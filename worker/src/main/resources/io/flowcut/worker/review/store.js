@@ -295,7 +295,8 @@ class Store extends EventTarget {
     try {
       const state = await get("state", { since: this.#version });
       this.away = "";
-      const learning = this.state?.learning.state === "RUNNING";
+      // The model's tracks may still be read after its job has ended.
+      const learning = this.state?.learning.state === "RUNNING" || this.state?.changes.unread;
       if (this.#take(state, []) && !learning) tell("Some tracks were changed in another tab or by another run.");
     } catch (error) {
       this.away = error instanceof Error ? error.message : String(error);
@@ -322,6 +323,8 @@ class Store extends EventTarget {
     for (const video of videos) {
       const before = this.videos.get(video.id);
       this.#stale.delete(video.id);
+      // A video in which the model found nothing keeps its revision.
+      if (before) before.unsure = video.unsure;
       if (before?.revision === video.revision) continue;
       const others = before !== undefined && !own.includes(video.id) && !propagated.includes(video.id);
       this.#put(video, others);

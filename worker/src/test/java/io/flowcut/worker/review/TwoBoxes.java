@@ -51,7 +51,7 @@ final class TwoBoxes {
     }
 
     /** The texture moves with the box, for optical flow to follow. */
-    private static BufferedImage paint(BufferedImage image, Rle mask, int colour) {
+    static BufferedImage paint(BufferedImage image, Rle mask, int colour) {
         Box box = mask.box();
         int[] texture = new Random(colour).ints(WIDTH * HEIGHT, 0, 90).toArray();
         mask.forEachPixel(pixel -> {
@@ -62,7 +62,7 @@ final class TwoBoxes {
         return image.getSubimage(box.left(), box.top(), box.width(), box.height());
     }
 
-    private static void write(BufferedImage image, Path file) throws IOException {
+    static void write(BufferedImage image, Path file) throws IOException {
         Files.createDirectories(file.getParent());
         ImageIO.write(image, "png", file.toFile());
     }
