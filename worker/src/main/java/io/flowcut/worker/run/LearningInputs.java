@@ -125,7 +125,16 @@ public final class LearningInputs {
     }
 
     private boolean isOutput(Location folder) {
-        return files.isFolder(folder) && LabelRun.find(files, folder).isPresent();
+        if (!files.isFolder(folder)) {
+            return false;
+        }
+        boolean found = LabelRun.find(files, folder).isPresent();
+        if (!found && files.isFile(folder.resolve(OutputNames.IMPORT))) {
+            // This is tried again, since run.json is gone only while a review writes its edits.
+            throw FlowCutException.storage(
+                    folder, "its labels are being written; if a review was killed, start it again", null);
+        }
+        return found;
     }
 
     /** The prompts that an output was made from are a person's work as well. */

@@ -48,6 +48,9 @@ final class RunFolder implements AutoCloseable {
     /** What a run on another machine staged, and nobody touched for so long, was left by a killed one. */
     private static final Duration STALE = Duration.ofDays(30);
 
+    /** Closing any channel of a file releases the process's lock on it. So a file that is locked here is not opened again. */
+    private static final Map<Path, FileChannel> LOCKS = new HashMap<>();
+
     private final Location root;
     private final Path local;
     private final FileChannel lock;
@@ -72,7 +75,7 @@ final class RunFolder implements AutoCloseable {
         }
         try {
             Files.createDirectories(local.resolve(OutputNames.OWN));
-            return new RunFolder(root, local, lock(local.resolve(OutputNames.LOCK), out));
+            return new RunFolder(root, local, lock(local.toRealPath().resolve(OutputNames.LOCK), out));
         } catch (IOException e) {
             throw FlowCutException.storage(out, "cannot be written: " + e.getMessage(), e);
         }
@@ -86,14 +89,19 @@ final class RunFolder implements AutoCloseable {
                 .orElse(given);
     }
 
-    private static FileChannel lock(Path file, String out) throws IOException {
+    private static synchronized FileChannel lock(Path file, String out) throws IOException {
+        LOCKS.values().removeIf(held -> !held.isOpen());
+        if (LOCKS.containsKey(file)) {
+            throw new FolderInUse(out);
+        }
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (channel.tryLock() != null) {
+                LOCKS.put(file, channel);
                 return channel;
             }
         } catch (OverlappingFileLockException e) {
-            // Held by another run in this process.
+            // Held in this process, under another name.
         }
         channel.close();
         throw new FolderInUse(out);
