@@ -5,8 +5,8 @@
 
 DATA has the folders davis17, third, fixed, grey and street. Each has Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
 street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
-{"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016, animals has Videos, gt and first/CLIP.txt,
-and cells has Videos, Annotations and first/CLIP/FRAME.png.
+{"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. The folder animals has Videos,
+gt and first/CLIP.txt, and cells has Videos, Annotations and first/CLIP/FRAME.png.
 docs/benchmarks.md names the clips.
 
 It needs its requirements.txt, ffmpeg, chromium and chromedriver. All parts together take hours on two cores. Each
