@@ -71,6 +71,10 @@ public final class LearningInputs {
         Optional<Location> source = source(settings);
         PipelineConfig config =
                 source.map(folder -> withPromptsOf(folder, settings)).orElse(settings);
+        if (labelsAgain() && !source.equals(Optional.of(output))) {
+            throw FlowCutException.badInput(
+                    output, "is the output folder; to learn from other labels, name the videos");
+        }
         Map<String, SourceVideo> corrected = corrected(output);
         Map<String, SourceVideo> others = source.filter(folder -> !folder.equals(output))
                 .map(this::corrected)
@@ -96,10 +100,7 @@ public final class LearningInputs {
         files.deleteAll(given.resolve(OutputNames.CHECKED));
         source.filter(folder -> !folder.equals(output)).ifPresent(folder -> {
             CheckedTracks.copyTaught(files, folder, given);
-            if (others.size()
-                    > extra.stream()
-                            .filter(video -> others.containsKey(video.uri()))
-                            .count()) {
+            if (own.stream().anyMatch(video -> others.containsKey(video.uri()))) {
                 checked(folder).forEach(name -> adopt(folder, name));
             }
         });
