@@ -111,6 +111,11 @@ abstract class BaseCommand implements Callable<Integer> {
         terminal().printf(format, values);
     }
 
+    /** Whether a model is to be learned first. With the option and a given model, that job refuses the two. */
+    final boolean learns(FlowCutConfig config) {
+        return config.pipeline().plan().labelsGivenFramesAlone() || isGiven("--learn-from");
+    }
+
     /** Says a line on standard error. */
     final void note(String line) {
         terminal().note(line);

@@ -86,7 +86,7 @@ class LabelCommand extends BaseCommand {
                 Stream.concat(videos.settings().stream(), settings().stream()).toList(),
                 storage -> Job.store(storage, out));
 
-        if (loaded.pipeline().plan().labelsGivenFramesAlone() || isGiven("--learn-from")) {
+        if (learns(loaded)) {
             if (preview) {
                 throw misused(
                         "--preview: learning takes as long for a sample; --prompts with --preview shows how your labels are read");

@@ -97,7 +97,7 @@ final class SubmitCommand extends BaseCommand {
                 Storage storage = new Storage(loaded.storage().shared())) {
             Jobs.Existing existing = again ? Jobs.Existing.RUN_AGAIN : Jobs.Existing.KEEP;
             JobOutput.OtherLabels others = JobOutput.OtherLabels.of(replace);
-            if (loaded.pipeline().plan().labelsGivenFramesAlone() || isGiven("--learn-from")) {
+            if (learns(loaded)) {
                 Job.Submission<?, ?> learning = Submissions.selfTraining(
                         loaded, job.inputs(), out, job.name(), Optional.empty(), replace, made -> made);
                 // Its workers find the videos.

@@ -1,5 +1,7 @@
 package io.flowcut.worker.request;
 
+import static io.flowcut.activities.training.run.ModelPublisher.SUMMARY;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -21,8 +23,6 @@ import java.util.Map;
  * @param root the folder of the stages
  */
 record WarmStart(FileSystem files, Location root) {
-
-    private static final String SUMMARY = "training.json";
 
     /** @param dataset the digest of what is learned from now */
     TrainingRequest process(TrainingRequest request, String dataset) {

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  */
 public record ModelPublisher(ArtifactStore store) {
     private static final int FORMAT_VERSION = 1;
-    private static final String SUMMARY = "training.json";
+    public static final String SUMMARY = "training.json";
 
     private static final long LARGEST_CHECKPOINT = 1_000_000_000;
 
