@@ -14,13 +14,13 @@ import java.util.function.UnaryOperator;
  */
 public record ActivityStubs<T>(Class<T> type, ActivityOptions options) {
     /** Activities that may take hours, and are retried as {@link RetryPolicy#STANDARD} says. */
-    public static <T> ActivityStubs<T> on(String queue, Class<T> type, Duration heartbeat, Duration longest) {
+    public static <T> ActivityStubs<T> on(String queue, Class<T> type, int heartbeatSeconds, Duration longest) {
         return new ActivityStubs<>(
                 type,
                 ActivityOptions.newBuilder()
                         .setTaskQueue(queue)
                         .setStartToCloseTimeout(longest)
-                        .setHeartbeatTimeout(heartbeat)
+                        .setHeartbeatTimeout(Duration.ofSeconds(heartbeatSeconds))
                         .setRetryOptions(RetryPolicy.STANDARD)
                         // A cancelled activity leaves the store tidy first, and a leg of a training keeps a checkpoint.
                         .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED)
@@ -28,8 +28,8 @@ public record ActivityStubs<T>(Class<T> type, ActivityOptions options) {
     }
 
     /** The same with the time that every step of labelling may take. */
-    public static <T> ActivityStubs<T> on(String queue, Class<T> type, Duration heartbeat) {
-        return on(queue, type, heartbeat, Duration.ofHours(12));
+    public static <T> ActivityStubs<T> on(String queue, Class<T> type, int heartbeatSeconds) {
+        return on(queue, type, heartbeatSeconds, Duration.ofHours(12));
     }
 
     public ActivityStubs<T> with(UnaryOperator<ActivityOptions.Builder> change) {

@@ -20,13 +20,13 @@ public final class Memos {
 
     private Memos() {}
 
-    /** Options that hand {@link #INPUTS} and {@link #MODELS} to the next run of this workflow; the service drops all memos otherwise. */
-    public static ContinueAsNewOptions carriedOver() {
+    /** Continues this workflow as new, and hands {@link #INPUTS} and {@link #MODELS} on; the service drops all memos otherwise. */
+    public static void continueAsNew(Object request) {
         ContinueAsNewOptions.Builder options = ContinueAsNewOptions.newBuilder();
         Map<String, Object> memos = new TreeMap<>();
         for (String name : List.of(INPUTS, MODELS)) {
             Optional.ofNullable(Workflow.getMemo(name, String.class)).ifPresent(state -> memos.put(name, state));
         }
-        return (memos.isEmpty() ? options : options.setMemo(memos)).build();
+        Workflow.continueAsNew((memos.isEmpty() ? options : options.setMemo(memos)).build(), request);
     }
 }

@@ -3,7 +3,7 @@ package io.flowcut.worker.service;
 import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.RunSummary.Versions;
-import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.grpc.Status;
@@ -37,7 +37,7 @@ public final class ServiceSetup {
     private static final Logger log = LoggerFactory.getLogger(ServiceSetup.class);
 
     private static final List<SearchAttributeKey<?>> ATTRIBUTES =
-            List.of(WorkflowStatus.DATASET, WorkflowStatus.STAGE, WorkflowStatus.STATE);
+            List.of(StagedWorkflow.DATASET, StagedWorkflow.STAGE, StagedWorkflow.STATE);
 
     private final String namespace;
     private final WorkflowServiceStubs stubs;

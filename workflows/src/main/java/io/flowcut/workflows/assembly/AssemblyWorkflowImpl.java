@@ -3,26 +3,23 @@ package io.flowcut.workflows.assembly;
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.WorkflowStatus;
-import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.temporal.workflow.Async;
 import io.temporal.workflow.Promise;
 import io.temporal.workflow.Workflow;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Selects the segments of each label output, a few outputs at a time, and writes them as one dataset. */
-public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
+public final class AssemblyWorkflowImpl extends StagedWorkflow implements AssemblyWorkflow {
     /** Label outputs that are read at a time. */
     static final int PARALLEL_OUTPUTS = 4;
 
-    private final WorkflowStatus status = new WorkflowStatus(this::details);
     private String title = "Assembling a training dataset";
     private int selected;
     private int total;
@@ -30,12 +27,12 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
     @Override
     public AssemblyResult assembleDataset(AssemblyRequest request) {
         title = "Assembling the training dataset " + Markdown.code(request.name());
-        status.begin(Optional.of(request.name()), false);
+        begin(Optional.of(request.name()), false);
         ActivityStubs<AssemblyActivities> activities =
-                ActivityStubs.on(TaskQueues.CPU, AssemblyActivities.class, Duration.ofMinutes(10));
+                ActivityStubs.on(TaskQueues.CPU, AssemblyActivities.class, /* heartbeatSeconds= */ 600);
         // One more for the writing.
         total = request.labels().size() + 1;
-        status.stage("select");
+        stage("select");
         List<Promise<SegmentSelection>> inWork = new ArrayList<>();
         for (String labels : request.labels()) {
             int started = inWork.size();
@@ -48,17 +45,17 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
                     Async.function(activities.to(summary)::selectSegments, new SelectRequest(labels, request.config()))
                             .thenApply(selection -> {
                                 selected++;
-                                status.show();
+                                show();
                                 return selection;
                             }));
         }
         List<SegmentSelection> selections = inWork.stream().map(Promise::get).toList();
-        status.stage("write");
+        stage("write");
         AssemblyResult result = activities
                 .to("Split and write the dataset")
                 .writeDataset(new WriteRequest(request.name(), selections, request.config(), request.output()));
         selected++;
-        status.end("done");
+        end("done");
         return result;
     }
 
@@ -66,12 +63,13 @@ public final class AssemblyWorkflowImpl implements AssemblyWorkflow {
         return selections.stream().anyMatch(selection -> selection.isCompleted() && selection.getFailure() != null);
     }
 
-    private Details details() {
+    @Override
+    protected Details details() {
         return new Details(title, selected, total, "step", List.of());
     }
 
     @Override
     public Progress progress() {
-        return status.progress(selected, total, selected, 0, 0);
+        return progress(selected, total, selected, 0, 0);
     }
 }

@@ -5,23 +5,21 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.WorkflowStatus;
-import io.flowcut.workflows.WorkflowStatus.Details;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
+import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetCheckpoint.CarriedVideo;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ClassActivities;
 import io.flowcut.workflows.video.VideoEnd;
-import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoResult;
 import io.temporal.failure.ApplicationFailure;
-import io.temporal.failure.TemporalFailure;
-import io.temporal.workflow.CancellationScope;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,6 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +39,8 @@ import org.jspecify.annotations.Nullable;
  * outcomes into the store, then continue as new with the videos that are still in work. The first pass goes over all
  * videos; {@link #retryFailed} adds a pass over those that failed. Neither what is carried over nor any payload or history
  * grows with the number of videos.
- *
- * @param <R> what the workflow returns
  */
-public abstract class Labelling<R> implements LabellingControls {
+public abstract class Labelling extends StagedWorkflow implements LabellingControls {
     /** Bounds the payload of a page. */
     static final int LARGEST_PAGE = 100;
 
@@ -51,9 +50,9 @@ public abstract class Labelling<R> implements LabellingControls {
     /** Videos in work that the current details name. */
     private static final int MOST_SHOWN = 10;
 
-    private final WorkflowStatus status = new WorkflowStatus(this::details);
     private final Map<String, VideoEnd> ends = new HashMap<>();
     private final Deque<FailedVideo> latestFailures = new ArrayDeque<>();
+    private final Deque<PlacedVideo> page = new ArrayDeque<>();
     private Optional<VideoWindow> window = Optional.empty();
     private Optional<ArtifactRef> pages = Optional.empty();
     private Optional<ArtifactRef> outcomes = Optional.empty();
@@ -69,42 +68,38 @@ public abstract class Labelling<R> implements LabellingControls {
     private long frames;
     private GpuUse gpu = GpuUse.NONE;
 
-    /** Goes on with the rest of the videos in a new run of this workflow, whose history is empty; does not return. */
-    protected abstract void continueAsNew(DatasetRequest rest);
-
-    /** What is left to do when the dataset is put together. */
-    protected abstract R finish(DatasetResult labelled);
-
-    /** Labels the videos; the whole of the workflow, or the rest of it. */
-    protected final R run(DatasetRequest request) {
+    /**
+     * Labels the videos; the whole of the workflow, or the rest of it.
+     *
+     * @param continueAsNew goes on with the rest of the videos in a new run, whose history is empty; does not return
+     * @param finish does what is left when the dataset is put together
+     */
+    protected final <R> R run(
+            DatasetRequest request, Consumer<DatasetRequest> continueAsNew, Function<DatasetResult, R> finish) {
         title = "Labelling " + Markdown.code(request.name());
-        status.begin(Optional.of(request.name()), request.searchAttributes());
-        try {
-            R result = finish(label(request));
-            status.end("done");
-            return result;
-        } catch (TemporalFailure e) {
-            // A cancelled workflow ends as cancelled, whichever of its children said so first.
-            window.ifPresent(VideoWindow::stop);
-            CancellationScope.throwCanceled();
-            status.end("failed");
-            throw e;
-        }
+        begin(Optional.of(request.name()), request.searchAttributes());
+        Supplier<R> work = () -> finish.apply(label(request, continueAsNew));
+        return complete(work, failure -> window.ifPresent(VideoWindow::stop));
     }
 
-    private DatasetResult label(DatasetRequest request) {
-        Duration heartbeat = Duration.ofSeconds(request.config().chunk().heartbeatTimeout());
-        ActivityStubs<DatasetActivities> activities =
-                ActivityStubs.on(TaskQueues.CPU, DatasetActivities.class, heartbeat);
+    static <A> ActivityStubs<A> onCpu(Class<A> type, DatasetRequest request) {
+        return ActivityStubs.on(TaskQueues.CPU, type, request.config().chunk().heartbeatTimeout());
+    }
+
+    private DatasetResult label(DatasetRequest request, Consumer<DatasetRequest> continueAsNew) {
+        ActivityStubs<DatasetActivities> activities = onCpu(DatasetActivities.class, request);
         total = request.videos();
         left = total;
         request.resumeFrom().ifPresent(this::restore);
         if (left > 0) {
-            status.stage(retryOf.isPresent() ? "retry" : "videos");
-            status.awaitRunning();
+            enter(retryOf.isPresent() ? "retry" : "videos");
             record(labelVideos(request, activities), activities);
         }
-        awaitRunning();
+        // A pause is not carried over: what comes next starts when it is over, and the videos in work know that it is.
+        do {
+            awaitRunning();
+            window.ifPresent(VideoWindow::settle);
+        } while (paused());
         if (left == 0 && retryRequested && failedVideos > 0) {
             retryRequested = false;
             retryOf = outcomes;
@@ -112,17 +107,17 @@ public abstract class Labelling<R> implements LabellingControls {
             left = failedVideos;
         }
         if (left > 0) {
-            continueAsNew(request.resumingFrom(checkpoint(), newerVideos));
+            continueAsNew.accept(request.resumingFrom(checkpoint(), newerVideos));
         }
 
-        status.stage("assemble");
+        stage("assemble");
         if (outcomes.isEmpty()) {
             outcomes = Optional.of(activities
                     .to("Record that there is no video")
                     .recordOutcomes(new OutcomesRequest(Optional.empty(), List.of())));
         }
         if (request.config().classes().clusters() > 0) {
-            outcomes = Optional.of(ActivityStubs.on(TaskQueues.CPU, ClassActivities.class, heartbeat)
+            outcomes = Optional.of(onCpu(ClassActivities.class, request)
                     .to("Cluster the tracks of all videos")
                     .clusterTracks(new ClassActivities.ClusterRequest(outcomes.get(), request.config())));
         }
@@ -133,15 +128,23 @@ public abstract class Labelling<R> implements LabellingControls {
 
     /** Labels as many videos as the history of this run holds. */
     private List<VideoOutcome> labelVideos(DatasetRequest request, ActivityStubs<DatasetActivities> activities) {
-        ArtifactRef manifest = pages.orElseGet(() -> index(request, activities));
-        pages = Optional.of(manifest);
-        int size = Math.min(request.config().dataset().pageSize(), LARGEST_PAGE);
-        PagedVideos videos = new PagedVideos(activities, manifest, retryOf, next, left - carried.size(), size);
-        VideoWindow running = new VideoWindow(request, activities, status, outcome -> note(outcome, request), ends);
-        window = Optional.of(running);
-        List<VideoOutcome> labelled = running.run(carried, videos);
-        next = videos.position();
-        return labelled;
+        if (pages.isEmpty()) {
+            pages = Optional.of(index(request, activities));
+        }
+        int pageSize = Math.min(request.config().dataset().pageSize(), LARGEST_PAGE);
+        window = Optional.of(new VideoWindow(request, this, outcome -> note(outcome, request), ends));
+        return window.get().run(carried, left, waiting -> take(Math.min(pageSize, waiting), activities));
+    }
+
+    /** The next video of this pass. When the page is used up, one of so many videos is read from the store. */
+    private PlacedVideo take(int count, ActivityStubs<DatasetActivities> activities) {
+        if (page.isEmpty()) {
+            String summary = "Read the next " + Markdown.count(count, "video") + " of the list";
+            page.addAll(
+                    activities.to(summary).readVideos(new VideosRequest(pages.orElseThrow(), retryOf, next, count)));
+        }
+        next = page.element().position() + 1;
+        return page.remove();
     }
 
     private static ArtifactRef index(DatasetRequest request, ActivityStubs<DatasetActivities> activities) {
@@ -159,10 +162,9 @@ public abstract class Labelling<R> implements LabellingControls {
     private void note(VideoOutcome outcome, DatasetRequest request) {
         left--;
         if (outcome.result().isPresent()) {
-            VideoInfo video = outcome.result().get().info();
-            latestFailures.removeIf(
-                    failure -> failure.videoId().equals(video.source().videoId()));
-            frames += video.labelled().count();
+            VideoResult video = outcome.result().get();
+            latestFailures.removeIf(failure -> failure.videoId().equals(video.videoId()));
+            frames += video.info().labelled().count();
             failedVideos -= retryOf.isPresent() ? 1 : 0;
             return;
         }
@@ -185,38 +187,22 @@ public abstract class Labelling<R> implements LabellingControls {
     private void record(List<VideoOutcome> labelled, ActivityStubs<DatasetActivities> activities) {
         for (int first = 0; first < labelled.size(); first += RECORDED_AT_A_TIME) {
             int end = Math.min(first + RECORDED_AT_A_TIME, labelled.size());
-            status.awaitRunning();
+            awaitRunning();
             outcomes = Optional.of(activities
                     .to("Record the outcomes of " + Markdown.count(end - first, "video"))
                     .recordOutcomes(new OutcomesRequest(outcomes, labelled.subList(first, end))));
         }
     }
 
-    /** A pause is not carried over: what comes next starts when it is over, and the videos in work know that it is. */
-    private void awaitRunning() {
-        do {
-            status.awaitRunning();
-            window.ifPresent(VideoWindow::settle);
-        } while (status.paused());
-    }
-
     private DatasetCheckpoint checkpoint() {
+        List<CarriedVideo> inWork = window.map(VideoWindow::carried).orElse(carried);
+        long started = startedMillis();
         return new DatasetCheckpoint(
-                status.startedMillis(),
-                pages,
-                outcomes,
-                retryOf,
-                next,
-                left,
-                window.map(VideoWindow::carried).orElse(carried),
-                failedVideos,
-                frames,
-                gpu,
-                retryRequested);
+                started, pages, outcomes, retryOf, next, left, inWork, failedVideos, frames, gpu, retryRequested);
     }
 
     private void restore(DatasetCheckpoint state) {
-        status.resumeClock(state.startedMillis());
+        resumeClock(state.startedMillis());
         pages = state.pages();
         outcomes = state.outcomes();
         retryOf = state.retryOf();
@@ -231,7 +217,8 @@ public abstract class Labelling<R> implements LabellingControls {
         retryRequested |= state.retryRequested();
     }
 
-    private Details details() {
+    @Override
+    protected Details details() {
         List<String> facts = new ArrayList<>();
         if (frames > 0) {
             facts.add("Labelled: " + Markdown.count(frames, "frame"));
@@ -260,7 +247,7 @@ public abstract class Labelling<R> implements LabellingControls {
     @Override
     public Progress progress() {
         int done = total - left;
-        return status.progress(done, total, done, frames, 0).with(gpu);
+        return progress(done, total, done, frames, 0).with(gpu);
     }
 
     @Override
@@ -279,16 +266,6 @@ public abstract class Labelling<R> implements LabellingControls {
     }
 
     @Override
-    public void pause() {
-        status.pause();
-    }
-
-    @Override
-    public void resume() {
-        status.resume();
-    }
-
-    @Override
     public void retryFailed() {
         retryRequested = true;
     }
@@ -296,7 +273,7 @@ public abstract class Labelling<R> implements LabellingControls {
     @Override
     public void videoEnded(@Nullable VideoEnd known, @Nullable Object newer) {
         VideoEnd end = known != null ? known : VideoEnd.fromJson(Objects.requireNonNull(newer));
-        if (end.job().isPresent() && !end.job().equals(ChildVideos.job())) {
+        if (end.job().isPresent() && !end.job().equals(ChildVideo.job())) {
             // An earlier job under this workflow id left it running.
             return;
         }

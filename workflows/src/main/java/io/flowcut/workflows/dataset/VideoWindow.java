@@ -1,10 +1,8 @@
 package io.flowcut.workflows.dataset;
 
-import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
-import io.flowcut.workflows.WorkflowStatus;
-import io.flowcut.workflows.dataset.ChildVideos.Video;
+import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetCheckpoint.CarriedVideo;
@@ -28,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 
 /**
@@ -65,13 +64,16 @@ final class VideoWindow {
     private static final Logger LOG = Workflow.getLogger(VideoWindow.class);
 
     private final DatasetRequest request;
-    private final ActivityStubs<DatasetActivities> activities;
-    private final WorkflowStatus status;
+    private final StagedWorkflow workflow;
     private final Consumer<VideoOutcome> onOutcome;
-    private final ChildVideos children;
+    private final Map<String, VideoEnd> ends;
+
+    /** Whether this run was begun by a release that adopted any video under the id that it needed. */
+    private final boolean adopts =
+            Workflow.getVersion("no adoption", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
 
     private final Map<Integer, VideoOutcome> outcomes = new TreeMap<>();
-    private final Map<Integer, Video> inWork = new LinkedHashMap<>();
+    private final Map<Integer, ChildVideo> inWork = new LinkedHashMap<>();
     private final List<Promise<Void>> coroutines = new ArrayList<>();
     private Optional<CancellationScope> scope = Optional.empty();
     private Optional<TemporalFailure> failure = Optional.empty();
@@ -85,15 +87,13 @@ final class VideoWindow {
      */
     VideoWindow(
             DatasetRequest request,
-            ActivityStubs<DatasetActivities> activities,
-            WorkflowStatus status,
+            StagedWorkflow workflow,
             Consumer<VideoOutcome> onOutcome,
             Map<String, VideoEnd> ends) {
         this.request = request;
-        this.activities = activities;
-        this.status = status;
+        this.workflow = workflow;
         this.onOutcome = onOutcome;
-        children = new ChildVideos(request, ends);
+        this.ends = ends;
     }
 
     List<RunningVideo> running() {
@@ -112,14 +112,19 @@ final class VideoWindow {
      * cancelled, it cancels the videos in work and waits for them.
      *
      * @param before videos that earlier runs began
+     * @param left videos that the pass has not finished, these included
+     * @param take gives the next video, and is told how many wait; it may wait for an activity
      * @return outcomes in manifest order
      */
-    List<VideoOutcome> run(List<CarriedVideo> before, PagedVideos videos) {
+    List<VideoOutcome> run(List<CarriedVideo> before, int left, IntFunction<PlacedVideo> take) {
         CancellationScope work = Workflow.newCancellationScope(() -> guard(() -> {
             begin(this::passOnPauses);
             begin(this::watch);
-            before.forEach(carried -> begin(children.carriedOver(carried)));
-            beginOthers(videos);
+            for (CarriedVideo carried : before) {
+                carried.end().ifPresent(end -> ends.put(end.videoId(), end));
+                begin(carried.entry(), /* started= */ true);
+            }
+            beginOthers(left - before.size(), take);
             Workflow.await(() -> failure.isPresent() || inWork.isEmpty() || isFull());
             full = !inWork.isEmpty();
             Workflow.await(() -> failure.isPresent() || exports == 0);
@@ -146,32 +151,32 @@ final class VideoWindow {
         coroutines.forEach(Promise::get);
     }
 
-    /**
-     * Waits until every video in work was started and knows whether the dataset is paused. Only then may the run end.
-     */
+    /** Waits until every video in work was started and knows whether the dataset is paused. Only then may the run end. */
     void settle() {
         Workflow.await(() -> failure.isPresent()
                 || inWork.values().stream()
                         .allMatch(video -> video.end().isPresent() || (video.started && !mustBeTold(video))));
     }
 
-    private void beginOthers(PagedVideos videos) {
+    private void beginOthers(int count, IntFunction<PlacedVideo> take) {
         int most = Math.min(request.config().dataset().parallelism(), MOST_IN_WORK);
-        while (videos.hasNext()) {
-            Workflow.await(() -> failure.isPresent() || isFull() || (!status.paused() && inWork.size() < most));
+        for (int waiting = count; waiting > 0; waiting--) {
+            Workflow.await(() -> failure.isPresent() || isFull() || (!workflow.paused() && inWork.size() < most));
             if (failure.isPresent() || isFull()) {
                 return;
             }
-            PlacedVideo video = videos.next();
+            PlacedVideo video = take.apply(waiting);
             // Reading the next page may have taken time.
-            Workflow.await(() -> failure.isPresent() || !status.paused());
-            begin(children.next(video));
+            Workflow.await(() -> failure.isPresent() || !workflow.paused());
+            begin(video, /* started= */ false);
         }
     }
 
-    private void begin(Video video) {
-        inWork.put(video.entry.position(), video);
-        status.show();
+    private void begin(PlacedVideo entry, boolean started) {
+        ChildVideo video = new ChildVideo(entry, ends);
+        video.started = started;
+        inWork.put(entry.position(), video);
+        workflow.show();
         begin(() -> label(video));
     }
 
@@ -188,14 +193,14 @@ final class VideoWindow {
     }
 
     /** Labels a video and writes its masks. What this run has no room for is left to the next one. */
-    private void label(Video video) {
+    private void label(ChildVideo video) {
         for (int attempt = 1; ; attempt++) {
             if (!video.started) {
-                video.start();
+                video.start(request, adopts);
             }
             VideoEnd end = video.awaitEnd();
             if (end.result().isPresent()) {
-                status.awaitRunning();
+                workflow.awaitRunning();
             }
             full |= !hasRoom(HistoryBudget.EVENTS_PER_ACTIVITY);
             if (full) {
@@ -204,14 +209,15 @@ final class VideoWindow {
             VideoOutcome outcome = end.result().isPresent()
                     ? export(video, end.result().get())
                     : failed(video, end.failure().orElseThrow());
-            FailureCause cause = outcome.failure()
-                    .map(failed -> new FailureCause(failed.errorType(), failed.message()))
-                    .orElse(null);
-            if (cause == null || attempt == MOST_ATTEMPTS || !mayRecover(end, cause)) {
-                finish(outcome);
+            FailedVideo failed = outcome.failure().orElse(null);
+            if (failed == null || attempt == MOST_ATTEMPTS || !mayRecover(end, failed)) {
+                inWork.remove(outcome.position());
+                outcomes.put(outcome.position(), outcome);
+                onOutcome.accept(outcome);
+                workflow.show();
                 return;
             }
-            LOG.warn("{}: {}; it is labelled again", end.videoId(), cause.message());
+            LOG.warn("{}: {}; it is labelled again", end.videoId(), failed.message());
             Workflow.sleep(CLOSING);
             if (full) {
                 return;
@@ -221,35 +227,24 @@ final class VideoWindow {
     }
 
     /** Whether its stored tracks were lost, or somebody terminated it. */
-    private static boolean mayRecover(VideoEnd end, FailureCause cause) {
-        return cause.equals(ChildVideos.TERMINATED)
-                || (end.result().isPresent() && cause.type().equals(ErrorType.LOST_ARTIFACT.typeName()));
+    private static boolean mayRecover(VideoEnd end, FailedVideo failed) {
+        return end.failure().equals(Optional.of(ChildVideo.TERMINATED))
+                || (end.result().isPresent() && failed.errorType().equals(ErrorType.LOST_ARTIFACT.typeName()));
     }
 
-    private static VideoOutcome failed(Video video, FailureCause cause) {
-        return new VideoOutcome(
-                video.entry.position(),
-                Optional.empty(),
-                Optional.of(new FailedVideo(video.names.videoId(), cause.type(), cause.message())));
+    private static VideoOutcome failed(ChildVideo video, FailureCause cause) {
+        FailedVideo failed = new FailedVideo(video.names.videoId(), cause.type(), cause.message());
+        return new VideoOutcome(video.entry.position(), Optional.empty(), Optional.of(failed));
     }
 
-    private void finish(VideoOutcome outcome) {
-        inWork.remove(outcome.position());
-        outcomes.put(outcome.position(), outcome);
-        onOutcome.accept(outcome);
-        status.show();
-    }
-
-    private VideoOutcome export(Video video, VideoResult result) {
+    private VideoOutcome export(ChildVideo video, VideoResult result) {
         exports++;
         try {
-            StepStats written = activities
+            StepStats written = Labelling.onCpu(DatasetActivities.class, request)
                     .to("Write the masks of " + Markdown.code(result.videoId()))
                     .exportMasks(new ExportRequest(result, request.config(), request.output()));
-            return new VideoOutcome(
-                    video.entry.position(),
-                    Optional.of(written == null ? result : result.after(written)),
-                    Optional.empty());
+            VideoResult exported = written == null ? result : result.after(written);
+            return new VideoOutcome(video.entry.position(), Optional.of(exported), Optional.empty());
         } catch (ActivityFailure e) {
             CancellationScope.throwCanceled();
             return failed(video, FailureCause.of(e));
@@ -261,14 +256,14 @@ final class VideoWindow {
     /** Finds videos that somebody terminated. */
     private void watch() {
         while (!Workflow.await(WATCH, () -> closed || full)) {
-            List<Video> awaited = inWork.values().stream()
+            List<ChildVideo> awaited = inWork.values().stream()
                     .filter(video -> video.started && video.end().isEmpty())
                     .toList();
             if (!hasRoom(EVENTS_TO_ASK * awaited.size() + EVENTS_TO_START)) {
                 full = true;
                 return;
             }
-            each(awaited, Video::askToReport);
+            each(awaited, ChildVideo::askToReport);
         }
     }
 
@@ -276,16 +271,16 @@ final class VideoWindow {
     private void passOnPauses() {
         while (!closed) {
             Workflow.await(() -> closed || inWork.values().stream().anyMatch(this::mustBeTold));
-            boolean pause = status.paused();
+            boolean pause = workflow.paused();
             each(inWork.values().stream().filter(this::mustBeTold).toList(), video -> video.tell(pause));
         }
     }
 
-    private boolean mustBeTold(Video video) {
-        return video.mustBeTold(status.paused());
+    private boolean mustBeTold(ChildVideo video) {
+        return video.mustBeTold(workflow.paused());
     }
 
-    private static void each(List<Video> videos, Consumer<Video> action) {
+    private static void each(List<ChildVideo> videos, Consumer<ChildVideo> action) {
         List<Promise<Void>> all = new ArrayList<>();
         videos.forEach(video -> all.add(Async.procedure(() -> action.accept(video))));
         all.forEach(Promise::get);
@@ -298,7 +293,7 @@ final class VideoWindow {
     /** Whether the history has room for so many events besides those that what is in work can still add. */
     private boolean hasRoom(int events) {
         int needed = EVENTS_AT_THE_END + events + exports * HistoryBudget.EVENTS_PER_ACTIVITY;
-        for (Video video : inWork.values()) {
+        for (ChildVideo video : inWork.values()) {
             needed += (video.started ? 0 : EVENTS_TO_START) + (video.end().isPresent() ? 0 : EVENTS_TO_END);
         }
         return HistoryBudget.allows(needed);

@@ -5,7 +5,6 @@ import io.temporal.common.converter.DataConverterException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** How often activities are tried again. */
 public final class RetryPolicy {
@@ -51,14 +50,14 @@ public final class RetryPolicy {
      * is used up.
      */
     public static final RetryOptions ON_HOST = STANDARD.toBuilder()
-            .setDoNotRetry(Stream.concat(Stream.of(WORKER_STOPPING, HEARTBEAT_TIMEOUT), Stream.of(doNotRetry()))
-                    .toArray(String[]::new))
+            .setDoNotRetry(doNotRetry(WORKER_STOPPING, HEARTBEAT_TIMEOUT))
             .build();
 
     private RetryPolicy() {}
 
-    private static String[] doNotRetry() {
-        List<String> types = new ArrayList<>(ErrorType.nonRetryableTypeNames());
+    private static String[] doNotRetry(String... further) {
+        List<String> types = new ArrayList<>(List.of(further));
+        types.addAll(ErrorType.nonRetryableTypeNames());
         PROGRAM_FAULTS.forEach(fault -> types.add(fault.getName()));
         // The workflow itself offers a step again that a worker cannot read, so that this costs no attempt.
         types.add(DataConverterException.class.getName());

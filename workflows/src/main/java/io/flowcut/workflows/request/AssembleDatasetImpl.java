@@ -1,6 +1,7 @@
 package io.flowcut.workflows.request;
 
-import io.flowcut.workflows.ActivityStubs;
+import static io.flowcut.workflows.request.RequestWorkflows.REQUESTS;
+
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.assembly.AssemblyRequest;
@@ -16,14 +17,13 @@ import java.util.List;
 
 /** Understands the request, and puts the dataset together. */
 public final class AssembleDatasetImpl implements RequestWorkflows.AssembleDataset {
-    private final ActivityStubs<RequestActivities> activities = Requests.activities(RequestActivities.class);
     private final AssemblyWorkflowImpl assembly = new AssemblyWorkflowImpl();
 
     @Override
     public AssembleResult assembleDataset(Object request) {
-        return Requests.run(() -> {
+        return RequestWorkflows.run(() -> {
             long started = Workflow.currentTimeMillis();
-            AssemblyRequest opened = activities.to("Check the request").openAssembly(request);
+            AssemblyRequest opened = REQUESTS.to("Check the request").openAssembly(request);
             AssemblyResult made = assembly.assembleDataset(opened);
             List<String> warnings = new ArrayList<>(made.warnings());
             if (Workflow.getVersion("tracked", Workflow.DEFAULT_VERSION, 1) == 1) {
@@ -37,7 +37,7 @@ public final class AssembleDatasetImpl implements RequestWorkflows.AssembleDatas
     /** The dataset is there; that MLflow was not told is no reason to fail. */
     private List<String> track(Assembled dataset) {
         try {
-            return activities.to("Record the MLflow run").trackAssembly(dataset);
+            return REQUESTS.to("Record the MLflow run").trackAssembly(dataset);
         } catch (ActivityFailure e) {
             CancellationScope.throwCanceled();
             return List.of("tracking: " + FailureCause.of(e).message());

@@ -1,18 +1,27 @@
 package io.flowcut.workflows.request;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.SelfTrainControls;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.dataset.LabellingControls;
+import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.training.TrainingControls;
 import io.flowcut.workflows.training.TrainingRequest;
+import io.temporal.failure.ActivityFailure;
+import io.temporal.failure.ApplicationFailure;
+import io.temporal.failure.TemporalFailure;
+import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.QueryMethod;
+import io.temporal.workflow.Workflow;
 import io.temporal.workflow.WorkflowInterface;
 import io.temporal.workflow.WorkflowMethod;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +29,34 @@ import org.jspecify.annotations.Nullable;
  * whatever JSON it is, and an activity says what is wrong with it. A workflow that cannot read its request would never end.
  */
 final class RequestWorkflows {
+    static final ActivityStubs<RequestActivities> REQUESTS = activities(RequestActivities.class);
+
     private RequestWorkflows() {}
 
-    /** {@link io.flowcut.workflows.api.LabelVideos}. */
+    static <A> ActivityStubs<A> activities(Class<A> type) {
+        return ActivityStubs.on(TaskQueues.CPU, type, /* heartbeatSeconds= */ 60);
+    }
+
+    /** Does the work of a workflow, which fails with the cause of a step that fails. */
+    static <T> T run(Supplier<T> work) {
+        Workflow.setCurrentDetails("Checking the request");
+        try {
+            return work.get();
+        } catch (ActivityFailure e) {
+            throw withItsCause(e);
+        }
+    }
+
+    /**
+     * The failure of a workflow that was not cancelled, with the type and line of what has failed. It is final: callers in any language see the
+     * cause first, and another attempt would do no more than the steps have tried.
+     */
+    static ApplicationFailure withItsCause(TemporalFailure failure) {
+        CancellationScope.throwCanceled();
+        FailureCause cause = FailureCause.of(failure);
+        return ApplicationFailure.newNonRetryableFailureWithCause(cause.message(), cause.type(), failure);
+    }
+
     @WorkflowInterface
     public interface LabelVideos extends LabellingControls {
         /** @param rest where an earlier run of the workflow stopped; null for the first */
@@ -30,7 +64,6 @@ final class RequestWorkflows {
         LabelResult labelVideos(Object request, @Nullable OpenedLabels rest);
     }
 
-    /** {@link io.flowcut.workflows.api.AssembleDataset}. */
     @WorkflowInterface
     public interface AssembleDataset {
         @WorkflowMethod
@@ -40,7 +73,6 @@ final class RequestWorkflows {
         Progress progress();
     }
 
-    /** {@link io.flowcut.workflows.api.TrainModel}. */
     @WorkflowInterface
     public interface TrainModel extends TrainingControls {
         /** @param rest where an earlier run of the workflow stopped; null for the first */
@@ -48,7 +80,6 @@ final class RequestWorkflows {
         TrainResult trainModel(Object request, @Nullable TrainingRequest rest);
     }
 
-    /** {@link io.flowcut.workflows.api.SelfTrain}. */
     @WorkflowInterface
     public interface SelfTrain extends SelfTrainControls {
         @WorkflowMethod

@@ -4,8 +4,7 @@ import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
-import io.flowcut.workflows.WorkflowStatus;
-import io.flowcut.workflows.WorkflowStatus.Details;
+import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelResult;
@@ -15,12 +14,11 @@ import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.SelfTrainActivities.Stages;
 import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
-import io.flowcut.workflows.training.TrackingActivities;
+import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.api.enums.v1.WorkflowIdReusePolicy;
 import io.temporal.failure.ActivityFailure;
-import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.CanceledFailure;
 import io.temporal.failure.TemporalFailure;
 import io.temporal.workflow.CancellationScope;
@@ -29,46 +27,44 @@ import io.temporal.workflow.ChildWorkflowStub;
 import io.temporal.workflow.Promise;
 import io.temporal.workflow.SignalExternalWorkflowException;
 import io.temporal.workflow.Workflow;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.slf4j.Logger;
 
 /** Runs the stages of a self-training as child workflows, and compares the labels of the last one with those of the first. */
-public final class SelfTrainImpl implements RequestWorkflows.SelfTrain {
+public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkflows.SelfTrain {
     private static final Logger LOG = Workflow.getLogger(SelfTrainImpl.class);
     private static final int STAGES = SelfTrainStage.values().length;
 
-    private final ActivityStubs<SelfTrainActivities> activities = Requests.activities(SelfTrainActivities.class);
-    private final WorkflowStatus status = new WorkflowStatus(this::details);
+    private final ActivityStubs<SelfTrainActivities> activities =
+            RequestWorkflows.activities(SelfTrainActivities.class);
     private String title = "Self-training";
     private Optional<SelfTrainStage> finished = Optional.empty();
     private int done;
 
     @Override
     public SelfTrainResult selfTrain(Object request) {
-        return Requests.run(() -> {
+        return RequestWorkflows.run(() -> {
             Stages stages =
                     activities.to("Check the request and find its videos").openSelfTraining(request);
             title = "Self-training " + Markdown.code(stages.name());
-            status.begin(Optional.of(stages.name()), stages.labels().request().searchAttributes());
+            begin(Optional.of(stages.name()), stages.labels().request().searchAttributes());
             try {
-                SelfTrainResult result = run(request, stages);
-                status.end("done");
-                return result;
+                return complete(() -> run(request, stages), failure -> abandon(stages, failure));
             } catch (TemporalFailure e) {
-                FailureCause cause = FailureCause.of(e);
-                TrackingActivities.Stage end = CancellationScope.current().isCancelRequested()
-                        ? TrackingActivities.Stage.KILLED
-                        : TrackingActivities.Stage.FAILED;
-                Workflow.newDetachedCancellationScope(() ->
-                                track(new StagesReached(stages, finished, Optional.empty(), end, cause.message())))
-                        .run();
-                CancellationScope.throwCanceled();
-                status.end("failed");
-                throw ApplicationFailure.newNonRetryableFailureWithCause(cause.message(), cause.type(), e);
+                throw RequestWorkflows.withItsCause(e);
             }
         });
+    }
+
+    /** Tells MLflow of the end, also when everything else is cancelled. */
+    private void abandon(Stages stages, TemporalFailure failure) {
+        Stage end = CancellationScope.current().isCancelRequested() ? Stage.KILLED : Stage.FAILED;
+        String cause = FailureCause.of(failure).message();
+        Runnable tell = () -> track(new StagesReached(stages, finished, Optional.empty(), end, cause));
+        Workflow.newDetachedCancellationScope(tell).run();
     }
 
     private SelfTrainResult run(Object request, Stages stages) {
@@ -83,40 +79,27 @@ public final class SelfTrainImpl implements RequestWorkflows.SelfTrain {
         LabelResult predicted = child(stages, SelfTrainStage.PREDICT, LabelResult.class, request, again);
 
         // A few frames say nothing of what the model has added.
-        Optional<Comparison> comparison = learns ? Optional.empty() : Optional.of(compare(stages));
-        Tracked tracked = track(new StagesReached(
-                stages, finished, comparison.map(Comparison::total), TrackingActivities.Stage.FINISHED, ""));
-        List<String> warnings = Stream.of(
-                        labels.warnings(),
-                        dataset.warnings(),
-                        training.warnings(),
-                        predicted.warnings(),
-                        tracked.trouble().stream().toList())
-                .flatMap(List::stream)
-                .distinct()
-                .toList();
+        Comparison comparison = new Comparison(Comparison.Counts.NONE, List.of(), "");
+        if (!learns) {
+            enter("compare");
+            comparison = activities
+                    .to("Compare the model's labels with the first ones")
+                    .compareLabels(stages);
+        }
+        Optional<Comparison.Counts> changes = learns ? Optional.empty() : Optional.of(comparison.total());
+        Tracked tracked = track(new StagesReached(stages, finished, changes, Stage.FINISHED, ""));
+        Set<String> warnings = new LinkedHashSet<>(labels.warnings());
+        List.of(dataset.warnings(), training.warnings(), predicted.warnings()).forEach(warnings::addAll);
+        tracked.trouble().ifPresent(warnings::add);
         String state = labels.counts().skippedVideos() > 0 ? labels.state() : predicted.state();
         return new SelfTrainResult(
-                state,
-                labels,
-                dataset,
-                training,
-                predicted,
-                comparison.orElse(new Comparison(Comparison.Counts.NONE, List.of(), "")),
-                tracked.runUrl(),
-                warnings);
-    }
-
-    private Comparison compare(Stages stages) {
-        status.stage("compare");
-        status.awaitRunning();
-        return activities.to("Compare the model's labels with the first ones").compareLabels(stages);
+                state, labels, dataset, training, predicted, comparison, tracked.runUrl(), List.copyOf(warnings));
     }
 
     private <R> R child(Stages stages, SelfTrainStage stage, Class<R> type, Object... arguments) {
-        status.stage(stage.label());
-        track(new StagesReached(stages, finished, Optional.empty(), TrackingActivities.Stage.RUNNING, ""));
-        status.awaitRunning();
+        stage(stage.label());
+        track(new StagesReached(stages, finished, Optional.empty(), Stage.RUNNING, ""));
+        awaitRunning();
         String id = stage.workflowId(Workflow.getInfo().getWorkflowId());
         ChildWorkflowStub child = Workflow.newUntypedChildWorkflowStub(
                 stage.workflowType(),
@@ -142,7 +125,7 @@ public final class SelfTrainImpl implements RequestWorkflows.SelfTrain {
         try {
             for (boolean paused = false; ; paused = !paused) {
                 boolean told = paused;
-                Workflow.await(() -> result.isCompleted() || status.paused() != told);
+                Workflow.await(() -> result.isCompleted() || paused() != told);
                 if (result.isCompleted()) {
                     return;
                 }
@@ -160,36 +143,22 @@ public final class SelfTrainImpl implements RequestWorkflows.SelfTrain {
             return activities.to("Update the MLflow run").trackSelfTraining(reached);
         } catch (ActivityFailure e) {
             CancellationScope.throwCanceled();
-            return new Tracked(
-                    Optional.empty(),
-                    Optional.of("tracking: " + FailureCause.of(e).message()));
+            String trouble = "tracking: " + FailureCause.of(e).message();
+            return new Tracked(Optional.empty(), Optional.of(trouble));
         }
     }
 
-    private Details details() {
-        return new Details(
-                title,
-                0,
-                0,
-                "stage",
-                List.of("Finished: " + done + " of " + STAGES
-                        + " stages (child workflows show their progress and time left)"));
+    @Override
+    protected Details details() {
+        String finishedStages = "Finished: " + done + " of " + STAGES + " stages";
+        String where = " (child workflows show their progress and time left)";
+        return new Details(title, 0, 0, "stage", List.of(finishedStages + where));
     }
 
     @Override
     public Progress progress() {
         // The stages take such different times that their number says nothing of the time left.
-        Progress now = status.progress(0, 0, 0, 0, 0);
+        Progress now = progress(0, 0, 0, 0, 0);
         return new Progress(now.stage(), now.state(), done, STAGES, 0, -1, 0, 0, GpuUse.NONE);
-    }
-
-    @Override
-    public void pause() {
-        status.pause();
-    }
-
-    @Override
-    public void resume() {
-        status.resume();
     }
 }

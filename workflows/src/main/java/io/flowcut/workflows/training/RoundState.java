@@ -1,5 +1,7 @@
 package io.flowcut.workflows.training;
 
+import static java.util.Optional.empty;
+
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import java.util.Optional;
@@ -30,17 +32,7 @@ public record RoundState(
         Optional<StepReport> report) {
 
     public static RoundState start(int round, long startedMillis) {
-        return new RoundState(
-                round,
-                startedMillis,
-                0,
-                Optional.empty(),
-                1,
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                0,
-                Optional.empty());
+        return new RoundState(round, startedMillis, 0, empty(), 1, 0, empty(), empty(), 0, empty());
     }
 
     /** The same after more steps. */
@@ -58,16 +50,9 @@ public record RoundState(
     /** The same with a model that was validated, or kept without metrics. */
     RoundState judged(TrainedModel model) {
         boolean better = model.betterThan(best);
+        Optional<TrainedModel> kept = better ? Optional.of(model) : best;
+        int since = better ? 0 : stale + 1;
         return new RoundState(
-                round,
-                startedMillis,
-                step,
-                checkpoint,
-                rateScale,
-                setbacks,
-                model.validation(),
-                better ? Optional.of(model) : best,
-                better ? 0 : stale + 1,
-                report);
+                round, startedMillis, step, checkpoint, rateScale, setbacks, model.validation(), kept, since, report);
     }
 }

@@ -1,9 +1,9 @@
 package io.flowcut.workflows.training;
 
-import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.HistoryBudget;
-import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.StagedWorkflow;
+import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -31,29 +31,19 @@ final class RoundTraining {
 
     private static final Logger LOG = Workflow.getLogger(RoundTraining.class);
 
-    private final TrainingRequest request;
+    private final StagedWorkflow workflow;
+    private final TrainingConfig config;
     private final TrainingData data;
-    private final ActivityStubs<TrainingActivities> activities;
-    private final WorkflowStatus status;
-    private final Runnable legDone;
     private final TrainingLoopConfig loop;
     private RoundState state;
     private Optional<CancellationScope> leg = Optional.empty();
 
-    RoundTraining(
-            TrainingRequest request,
-            TrainingData data,
-            RoundState from,
-            ActivityStubs<TrainingActivities> activities,
-            WorkflowStatus status,
-            Runnable legDone) {
-        this.request = request;
-        this.legDone = legDone;
+    RoundTraining(StagedWorkflow workflow, TrainingConfig config, TrainingData data, RoundState from) {
+        this.workflow = workflow;
+        this.config = config;
         this.data = data;
-        this.state = from;
-        this.activities = activities;
-        this.status = status;
-        loop = request.config().loop();
+        loop = config.loop();
+        state = from;
     }
 
     RoundState state() {
@@ -70,73 +60,73 @@ final class RoundTraining {
     }
 
     /** Trains; returns whether the round is done. It is not when the history of this run of the workflow grows long. */
-    boolean run() {
+    boolean run(Runnable legDone) {
         while (!done()) {
             if (!HistoryBudget.allows(EVENTS)) {
                 return false;
             }
-            step();
+            workflow.enter("train");
+            runLeg().ifPresent(result -> {
+                state = result.state();
+                legDone.run();
+                if (result.trouble().isPresent()) {
+                    setBack(result.trouble().get());
+                } else {
+                    result.model().ifPresent(this::judge);
+                }
+            });
         }
         return true;
     }
 
+    /** The round that is done, given the best model of the rounds before. */
+    RoundResult result(Optional<TrainedModel> earlier) {
+        TrainedModel model = state.best().orElseThrow();
+        return new RoundResult(
+                state.round(),
+                data,
+                state.startedMillis(),
+                Workflow.currentTimeMillis(),
+                state.step(),
+                state.step() < loop.steps(),
+                state.setbacks(),
+                model,
+                state.last(),
+                state.checkpoint().orElseThrow(),
+                state.report(),
+                model.betterThan(earlier));
+    }
+
     private boolean done() {
-        return state.best().isPresent() && (judgedAt(state.step()) && (state.step() >= loop.steps() || early()));
+        boolean stale = loop.patience() > 0 && state.stale() >= loop.patience();
+        return state.best().isPresent() && isJudged() && (state.step() >= loop.steps() || stale);
     }
 
-    /** Whether validation has not become better for too long. */
-    private boolean early() {
-        return loop.patience() > 0 && state.stale() >= loop.patience();
-    }
-
-    /** Without a validation side the model of the end is judged as well, by nothing. */
-    private boolean judgedAt(long step) {
+    /** Whether the model of the present step was validated, or kept without metrics where the dataset has no validation side. */
+    private boolean isJudged() {
         return data.validationSegments() > 0
-                ? state.last().filter(last -> last.step() == step).isPresent()
-                : state.best().filter(best -> best.step() == step).isPresent();
+                ? state.last().filter(last -> last.step() == state.step()).isPresent()
+                : state.best().filter(best -> best.step() == state.step()).isPresent();
     }
 
-    /** The next step that a model is validated at. */
+    /** The next step whose model is to be judged. */
     private long nextStop() {
-        if (loop.validationSteps() == 0 || data.validationSegments() == 0) {
-            return loop.steps();
+        long interval = data.validationSegments() > 0 ? loop.validationSteps() : 0;
+        boolean due = state.step() >= loop.steps() || (interval > 0 && state.step() % interval == 0);
+        if (state.step() > 0 && due && !isJudged()) {
+            // A leg of no steps exports the model of a checkpoint that was kept before it could be judged.
+            return state.step();
         }
-        long next = (state.step() / loop.validationSteps() + 1) * loop.validationSteps();
-        return Math.min(next, loop.steps());
-    }
-
-    /** The step to be validated before any other is taken: where a leg was to end and no metric is known yet. */
-    private boolean waitsForJudgement() {
-        return state.step() > 0
-                && !judgedAt(state.step())
-                && (state.step() >= loop.steps()
-                        || (loop.validationSteps() > 0
-                                && data.validationSegments() > 0
-                                && state.step() % loop.validationSteps() == 0));
-    }
-
-    private void step() {
-        status.stage("train");
-        status.awaitRunning();
-        // A leg of no steps exports the model of a checkpoint that was kept before it could be judged.
-        long until = waitsForJudgement() ? state.step() : nextStop();
-        runLeg(until).ifPresent(result -> {
-            state = result.state();
-            legDone.run();
-            if (result.trouble().isPresent()) {
-                setBack(result.trouble().get());
-            } else {
-                result.model().ifPresent(this::judge);
-            }
-        });
+        return interval == 0 ? loop.steps() : Math.min((state.step() / interval + 1) * interval, loop.steps());
     }
 
     /** A leg in a scope of its own; empty when it was cancelled before it did anything, for a pause. */
-    private Optional<LegResult> runLeg(long until) {
-        String summary = "Train round " + state.round() + " from step " + state.step() + " towards " + until;
+    private Optional<LegResult> runLeg() {
+        LegRequest request = new LegRequest(data, config, state, nextStop());
+        String summary = "Train round " + state.round() + " from step " + state.step() + " towards " + request.until();
         List<Promise<LegResult>> started = new ArrayList<>();
-        CancellationScope scope = Workflow.newCancellationScope(() -> started.add(Async.function(
-                activities.to(summary)::trainLeg, new LegRequest(data, request.config(), state, until))));
+        CancellationScope scope = Workflow.newCancellationScope(
+                () -> started.add(Async.function(Training.TRAINER.to(summary)::trainLeg, request)));
         leg = Optional.of(scope);
         try {
             scope.run();
@@ -156,11 +146,9 @@ final class RoundTraining {
 
     private void setBack(String trouble) {
         if (state.setbacks() >= MOST_SETBACKS) {
-            throw ErrorType.toFailure(new FlowCutException(
-                    ErrorType.DIVERGED,
-                    "training diverged: " + trouble + ", after " + MOST_SETBACKS
-                            + " halvings of the learning rate; try a smaller training.learningRate than "
-                            + loop.learningRate()));
+            String message = "training diverged: " + trouble + ", after " + MOST_SETBACKS
+                    + " halvings of the learning rate; try a smaller training.learningRate than " + loop.learningRate();
+            throw ErrorType.toFailure(new FlowCutException(ErrorType.DIVERGED, message));
         }
         state = state.setBack();
         LOG.warn("{}; goes on from step {} with {} of the learning rate", trouble, state.step(), state.rateScale());
@@ -169,11 +157,10 @@ final class RoundTraining {
     private void judge(ArtifactRef model) {
         Optional<Validation> metrics = Optional.empty();
         if (data.validationSegments() > 0) {
-            status.stage("validate");
-            status.awaitRunning();
-            metrics = Optional.of(activities
+            workflow.enter("validate");
+            metrics = Optional.of(Training.TRAINER
                     .to("Validate the model of step " + state.step())
-                    .validateModel(new ValidationRequest(data, request.config(), model, state.step())));
+                    .validateModel(new ValidationRequest(data, config, model, state.step())));
         }
         state = state.judged(new TrainedModel(state.step(), model, metrics));
     }

@@ -1,8 +1,9 @@
 package io.flowcut.workflows.video;
 
-import io.flowcut.workflows.ActivityStubs;
+import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.HistoryBudget;
-import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
@@ -15,7 +16,9 @@ import io.temporal.workflow.Promise;
 import io.temporal.workflow.Workflow;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,49 +32,48 @@ final class ChunkPass {
     /** Chunks that are looked up at a time. */
     private static final int LOOKED_UP = 256;
 
+    private final StagedWorkflow workflow;
     private final VideoInfo info;
     private final PipelineConfig config;
     private final ChunkConfig cut;
     private final List<Step> steps;
-    private final ActivityStubs<VideoActivities> activities;
-    private final WorkflowStatus status;
-    private final ChunkProgress progress;
     private final int first;
     private final Set<Integer> missing = new HashSet<>();
+    private final Map<String, StepStats> stats = new LinkedHashMap<>();
+    private final List<Promise<Void>> coroutines = new ArrayList<>();
     private List<StepStats> stored = List.of();
     private List<DeclaredStage> stages = List.of();
     private Optional<PipelineConfig> better = Optional.empty();
-    private int lookedUpTo;
     private @Nullable TemporalFailure failure;
+    private int next;
+    private int lookedUpTo;
     private int inWork;
+    private long framesPassed;
 
-    /** @param cut how the video is cut for this pass */
-    ChunkPass(
-            VideoCheckpoint from,
-            PipelineConfig config,
-            ChunkConfig cut,
-            List<Step> steps,
-            ActivityStubs<VideoActivities> activities,
-            WorkflowStatus status) {
-        info = from.info();
+    /** Progress counts the chunks of the settings, however this pass cuts the video. */
+    private long chunksPassed;
+
+    /**
+     * @param cut how the video is cut for this pass
+     * @param steps all chunks have passed the steps before these
+     */
+    ChunkPass(StagedWorkflow workflow, VideoCheckpoint from, PipelineConfig config, ChunkConfig cut, List<Step> steps) {
+        this.workflow = workflow;
         this.config = config;
         this.cut = cut;
         this.steps = steps;
-        this.activities = activities;
-        this.status = status;
-        progress = new ChunkProgress(from, config, cut, steps);
+        info = from.info();
         first = from.nextChunk();
+        next = first;
         lookedUpTo = first;
+        from.stats().forEach(this::note);
+        countPassed(0, first);
     }
 
     /** Takes a chunk through the steps of a pass. */
     interface Work {
         /** @param done is told of each step */
         void run(ChunkRequest chunk, List<DeclaredStage> stages, Consumer<StepStats> done);
-    }
-
-    ChunkProgress progress() {
-        return progress;
     }
 
     int chunks() {
@@ -92,9 +94,7 @@ final class ChunkPass {
      * @return the first chunk that was not begun, because the history is full; the number of chunks when all are done
      */
     int run(Work work) {
-        List<Promise<Void>> coroutines = new ArrayList<>();
-        int[] next = {first};
-        CancellationScope scope = Workflow.newCancellationScope(() -> guard(() -> next[0] = start(work, coroutines)));
+        CancellationScope scope = Workflow.newCancellationScope(() -> guard(() -> start(work)));
         scope.run();
         if (failure != null) {
             scope.cancel("a step of another chunk failed");
@@ -104,27 +104,33 @@ final class ChunkPass {
         if (failure != null) {
             throw failure;
         }
-        return next[0];
+        return next;
     }
 
     /** Starts a coroutine for each chunk that needs work, and returns when all are through or one failed. */
-    private int start(Work work, List<Promise<Void>> coroutines) {
-        int chunk = first;
-        while (chunk < chunks() && failure == null && (chunk == first || hasRoom())) {
-            int next = chunk++;
-            if (isMissing(next)) {
+    private void start(Work work) {
+        while (next < chunks() && failure == null && (next == first || hasRoom())) {
+            int chunk = next++;
+            if (chunk >= lookedUpTo) {
+                lookUp(chunk);
+            }
+            FrameRange frames = FrameRange.ofChunk(chunk, cut.frames(), info.frames());
+            if (missing.contains(chunk)) {
                 inWork++;
                 coroutines.add(Async.procedure(() -> guard(() -> {
-                    work.run(new ChunkRequest(info, frames(next), config), stages, progress::note);
-                    progress.passed(next);
-                    status.show();
+                    work.run(new ChunkRequest(info, frames, config), stages, this::note);
+                    countPassed(chunk, chunk + 1);
+                    workflow.show();
                     inWork--;
                 })));
                 Workflow.await(() -> failure != null || inWork < cut.parallelism());
+            } else {
+                stored.forEach(step -> note(step.reusing(frames.size())));
+                countPassed(chunk, chunk + 1);
+                workflow.show();
             }
         }
         Workflow.await(() -> failure != null || inWork == 0);
-        return chunk;
     }
 
     /** Whether the history has room for one more chunk, one more search for missing ones, and the matching. */
@@ -143,29 +149,10 @@ final class ChunkPass {
         }
     }
 
-    private FrameRange frames(int chunk) {
-        return FrameRange.ofChunk(chunk, cut.frames(), info.frames());
-    }
-
-    private boolean isMissing(int chunk) {
-        if (chunk >= lookedUpTo) {
-            lookUp(chunk);
-        }
-        if (missing.contains(chunk)) {
-            return true;
-        }
-        for (StepStats step : stored) {
-            progress.note(step.reusing(frames(chunk).size()));
-        }
-        progress.passed(chunk);
-        status.show();
-        return false;
-    }
-
     private void lookUp(int chunk) {
         lookedUpTo = Math.min(chunks(), chunk + LOOKED_UP);
-        status.awaitRunning();
-        ChunksMissing found = activities
+        workflow.awaitRunning();
+        ChunksMissing found = HostRun.onCpu(config)
                 .to("Look up which of the chunks " + chunk + " to " + (lookedUpTo - 1) + " are stored")
                 .findMissing(new ChunkSearch(info, config, chunk, lookedUpTo, steps.contains(Step.CRF)));
         missing.addAll(found.chunks());
@@ -180,5 +167,36 @@ final class ChunkPass {
         stored = found.steps().stream()
                 .filter(step -> names.contains(step.step()))
                 .toList();
+    }
+
+    private void note(StepStats step) {
+        stats.merge(step.step(), step, StepStats::plus);
+    }
+
+    /** What the steps did so far, those before this pass included. */
+    List<StepStats> stats() {
+        return List.copyOf(stats.values());
+    }
+
+    private void countPassed(int firstChunk, int endChunk) {
+        int from = (int) Math.min((long) firstChunk * cut.frames(), info.frames());
+        int to = (int) Math.min((long) endChunk * cut.frames(), info.frames());
+        framesPassed += to - from;
+        chunksPassed += config.chunk().chunks(to) - config.chunk().chunks(from);
+    }
+
+    /** How far the video is, in steps of chunks. A frame that has passed half of its steps counts a half. */
+    Progress progress() {
+        List<Step> all = config.plan().ofChunk();
+        long earlier = all.indexOf(steps.get(0));
+        // To find the objects of the whole video takes about as long as a step of all chunks; to find its shots
+        // alone does not.
+        int between = config.plan().proposesInWholeVideo() ? 1 : 0;
+        long stepFrames = (earlier == 0 ? 0 : earlier + between) * info.frames() + steps.size() * framesPassed;
+        double frames = (double) stepFrames / (all.size() + between);
+        long chunks = config.chunk().chunks(info.frames());
+        long done = earlier * chunks + steps.size() * chunksPassed;
+        Progress progress = workflow.progress(done, all.size() * chunks, frames, (long) frames, info.frames());
+        return progress.with(GpuUse.of(stats.values(), config));
     }
 }

@@ -2,8 +2,8 @@ package io.flowcut.workflows.video;
 
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.GpuUse;
+import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.error.ErrorType;
@@ -19,11 +19,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Runs the steps of a chunk on one host, where they hand their results to each other. When the host is lost, they begin again on
@@ -44,113 +42,111 @@ final class HostRun {
     private static final Duration HOST_GONE = Duration.ofSeconds(15);
 
     private final ChunkRequest chunk;
-    private final WorkflowStatus status;
+    private final StagedWorkflow workflow;
     private final Consumer<StepStats> stats;
+
+    /** What the steps have done since the chunk was last begun. */
+    private final List<StepStats> done = new ArrayList<>();
+
+    private boolean lastResort;
 
     /**
      * @param chunk a chunk, a window or the whole video
-     * @param status a pause holds back what has not begun
+     * @param workflow its pause holds back what has not begun
      * @param stats told of every step, also of those that were done in vain
      */
-    HostRun(ChunkRequest chunk, WorkflowStatus status, Consumer<StepStats> stats) {
+    HostRun(ChunkRequest chunk, StagedWorkflow workflow, Consumer<StepStats> stats) {
         this.chunk = chunk;
-        this.status = status;
+        this.workflow = workflow;
         this.stats = stats;
     }
 
-    /** The steps before objects are found. */
-    void process(List<DeclaredStage> stages) {
-        run(
-                (queues, done) -> {
-                    runSteps(step -> queues.apply(queue(step)), done);
-                    stages.forEach(stage -> done.accept(runStage(stage, chunk, queues.apply(stage.queue()))));
-                },
-                e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()),
-                stats);
+    /** Activities that are retried as usual, on whichever host. */
+    static <A> ActivityStubs<A> stubs(Class<A> type, String queue, PipelineConfig config) {
+        return ActivityStubs.on(queue, type, config.chunk().heartbeatTimeout());
     }
 
-    /** Masks by SAM. They read the store alone, and what that has lost no other host has. */
-    void segment() {
-        runSingle(Step.CRF.label(), queue(Step.CRF), this::refine);
+    static ActivityStubs<VideoActivities> onCpu(PipelineConfig config) {
+        return stubs(VideoActivities.class, TaskQueues.CPU, config);
     }
 
-    private StepStats refine(String queue) {
-        return anyHost(VideoActivities.class, queue, chunk.config())
-                .to(summary("Segment with SAM", chunk))
-                .refineMasks(chunk);
-    }
-
-    /** The whole video on one host. Another one goes on with the part that was not stored. */
-    void followPrompts() {
-        runSingle(
-                Step.PROMPTS.label(),
-                queue(Step.PROMPTS),
-                queue -> anyHost(queue).to("Follow the prompts").followPrompts(chunk));
-    }
-
-    /** A stage on the whole video, which goes on in the same way. */
-    void process(DeclaredStage stage) {
-        runSingle(stage.name(), stage.queue(), queue -> runStage(stage, chunk.ofView(), queue));
-    }
-
-    /** One activity that reads the store alone, given its queue. All its work counts under this name. */
-    private void runSingle(String name, String planned, Function<String, StepStats> activity) {
-        run(
-                (queues, done) -> done.accept(activity.apply(queues.apply(planned))),
-                HostRun::isHostLost,
-                step -> stats.accept(step.as(name)));
-    }
-
-    private StepStats runStage(DeclaredStage stage, ChunkRequest frames, String queue) {
-        return anyHost(queue)
-                .to(summary("Run the stage " + stage.name(), frames))
-                .runStage(stage, frames);
-    }
-
-    private String queue(Step step) {
-        return chunk.config().plan().queue(step);
-    }
-
-    /** Any host that polls the queue. */
+    /** Activities that fail when their host is lost, on any host that polls the queue. */
     static <A> ActivityStubs<A> anyHost(Class<A> type, String queue, PipelineConfig config) {
-        return ActivityStubs.on(queue, type, Duration.ofSeconds(config.chunk().heartbeatTimeout()))
-                .with(options -> options.setRetryOptions(RetryPolicy.ON_HOST));
+        return stubs(type, queue, config).with(options -> options.setRetryOptions(RetryPolicy.ON_HOST));
     }
 
     private ActivityStubs<ChunkActivities> anyHost(String queue) {
         return anyHost(ChunkActivities.class, queue, chunk.config());
     }
 
-    static String summary(String step, ChunkRequest chunk) {
-        return step + ", frames " + chunk.frames().first() + " to "
-                + (chunk.frames().end() - 1);
+    /** The steps before objects are found. What is lost from a scratch folder, another host computes again. */
+    void process(List<DeclaredStage> stages) {
+        Runnable steps = () -> {
+            runSteps();
+            stages.forEach(stage -> done.add(runStage(stage, chunk)));
+        };
+        run(steps, e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()), stats);
     }
 
-    /**
-     * @param steps is told which queue takes the place of each planned one
-     * @param again whether another host may do better, also for what was lost from a scratch folder
-     */
-    private void run(
-            BiConsumer<UnaryOperator<String>, Consumer<StepStats>> steps,
-            Predicate<ActivityFailure> again,
-            Consumer<StepStats> noted) {
-        PipelineConfig config = chunk.config();
-        int maxPreemptions = config.chunk().maxPreemptions();
+    /** A stage on the whole video. Another host goes on with the part that was not stored. */
+    void process(DeclaredStage stage) {
+        runSingle(stage.name(), () -> runStage(stage, chunk.ofView()));
+    }
+
+    /** The prompts of the whole video, which go on in the same way. */
+    void followPrompts() {
+        Supplier<StepStats> follow =
+                () -> anyHost(queue(Step.PROMPTS)).to("Follow the prompts").followPrompts(chunk);
+        runSingle(Step.PROMPTS.label(), follow);
+    }
+
+    /** Masks by SAM. */
+    void segment() {
+        runSingle(
+                Step.CRF.label(),
+                () -> anyHost(VideoActivities.class, queue(Step.CRF), chunk.config())
+                        .to(summary("Segment with SAM", chunk))
+                        .refineMasks(chunk));
+    }
+
+    /** One activity that reads the store alone, and what that has lost no other host has. All its work counts under this name. */
+    private void runSingle(String name, Supplier<StepStats> activity) {
+        run(() -> done.add(activity.get()), HostRun::isHostLost, step -> stats.accept(step.as(name)));
+    }
+
+    private StepStats runStage(DeclaredStage stage, ChunkRequest frames) {
+        String queue = lastResort ? TaskQueues.ON_DEMAND : stage.queue();
+        return anyHost(queue)
+                .to(summary("Run the stage " + stage.name(), frames))
+                .runStage(stage, frames);
+    }
+
+    private String queue(Step step) {
+        return lastResort ? TaskQueues.ON_DEMAND : chunk.config().plan().queue(step);
+    }
+
+    static String summary(String step, ChunkRequest chunk) {
+        FrameRange frames = chunk.frames();
+        return step + ", frames " + frames.first() + " to " + (frames.end() - 1);
+    }
+
+    /** @param again whether another host may do better */
+    private void run(Runnable steps, Predicate<ActivityFailure> again, Consumer<StepStats> noted) {
+        int maxPreemptions = chunk.config().chunk().maxPreemptions();
         for (int start = 1; ; start++) {
-            status.awaitRunning();
-            boolean lastResort = maxPreemptions > 0 && start > maxPreemptions;
-            List<StepStats> done = new ArrayList<>();
+            workflow.awaitRunning();
+            lastResort = maxPreemptions > 0 && start > maxPreemptions;
+            done.clear();
             try {
-                steps.accept(planned -> lastResort ? TaskQueues.ON_DEMAND : planned, done::add);
+                steps.run();
                 done.forEach(noted);
                 return;
             } catch (ActivityFailure e) {
                 unfinished(e).ifPresent(done::add);
                 List<StepStats> lost = done.stream().map(StepStats::asLost).toList();
                 lost.forEach(noted);
-                Workflow.getMetricsScope()
-                        .counter("flowcut_frames_lost")
-                        .inc(GpuUse.of(lost, config).lost());
+                long frames = GpuUse.of(lost, chunk.config()).lost();
+                Workflow.getMetricsScope().counter("flowcut_frames_lost").inc(frames);
                 CancellationScope.throwCanceled();
                 if (start == MOST_STARTS || !again.test(e)) {
                     throw e;
@@ -159,35 +155,29 @@ final class HostRun {
         }
     }
 
-    /** @param queues task queue of the hosts that may begin a step */
-    private void runSteps(Function<Step, String> queues, Consumer<StepStats> done) {
-        ActivityStubs<ChunkActivities> host = anyHost(queues.apply(Step.FLOW));
-        for (Step step : chunk.config().plan().onHost()) {
-            switch (step) {
-                case FLOW -> {
-                    FlowDone flow =
-                            host.to(summary("Estimate optical flow", chunk)).estimateFlow(chunk);
-                    done.accept(flow.stats());
-                    flow.tokens().ifPresent(done);
-                    // A trained model reads no flow, so it need not follow flow to a host without a GPU.
-                    host = queues.apply(Step.FLOW).equals(TaskQueues.CPU)
-                            ? anyHost(queues.apply(Step.PREDICT))
-                            : anyHost(flow.queue()).with(options -> options.setScheduleToStartTimeout(HOST_GONE));
-                }
-                case FEATURES ->
-                    done.accept(host.to(summary("Extract features", chunk)).extractFeatures(chunk));
-                case NCUT ->
-                    done.accept(
-                            host.to(summary("Compute normalised cuts", chunk)).cutFrames(chunk));
-                case PREDICT ->
-                    done.accept(host.to(summary("Run inference", chunk)).predictMasks(chunk));
-                case DETECT ->
-                    done.accept(anyHost(queues.apply(step))
-                            .to(summary("Detect objects", chunk))
-                            .detectObjects(chunk));
-                default -> throw new IllegalStateException(step + " is no step on a host");
-            }
+    private void runSteps() {
+        FlowDone flow = call(anyHost(queue(Step.FLOW)), "Estimate optical flow").estimateFlow(chunk);
+        done.add(flow.stats());
+        flow.tokens().ifPresent(done::add);
+        // A trained model reads no flow, so it need not follow flow to a host without a GPU.
+        ActivityStubs<ChunkActivities> host = queue(Step.FLOW).equals(TaskQueues.CPU)
+                ? anyHost(queue(Step.PREDICT))
+                : anyHost(flow.queue()).with(options -> options.setScheduleToStartTimeout(HOST_GONE));
+        List<Step> steps = chunk.config().plan().onHost();
+        for (Step step : steps.subList(1, steps.size())) {
+            StepStats made = switch (step) {
+                case FEATURES -> call(host, "Extract features").extractFeatures(chunk);
+                case NCUT -> call(host, "Compute normalised cuts").cutFrames(chunk);
+                case PREDICT -> call(host, "Run inference").predictMasks(chunk);
+                case DETECT -> call(anyHost(queue(step)), "Detect objects").detectObjects(chunk);
+                default -> throw new IllegalStateException(step + " is no step after flow on a host");
+            };
+            done.add(made);
         }
+    }
+
+    private ChunkActivities call(ActivityStubs<ChunkActivities> host, String step) {
+        return host.to(summary(step, chunk));
     }
 
     /** Whether the host does not answer, or stops. */

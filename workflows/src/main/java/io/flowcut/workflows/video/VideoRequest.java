@@ -36,18 +36,7 @@ public record VideoRequest(
     }
 
     /** The request of the next run of the workflow. */
-    VideoRequest with(PipelineConfig other, Optional<VideoCheckpoint> from) {
-        return new VideoRequest(video, other, dataset, searchAttributes, from, restarts, reportTo, job);
-    }
-
-    /** The same request from the first step on: what the store still has is found again, and the rest computed. */
-    public VideoRequest startingOver() {
-        return new VideoRequest(
-                video, config, dataset, searchAttributes, Optional.empty(), restarts + 1, reportTo, job);
-    }
-
-    /** The same request, whose end a workflow is to be told. */
-    public VideoRequest reportingTo(Optional<String> workflowId) {
-        return new VideoRequest(video, config, dataset, searchAttributes, resumeFrom, restarts, workflowId, job);
+    VideoRequest next(PipelineConfig other, Optional<VideoCheckpoint> from, int restarted, Optional<String> listener) {
+        return new VideoRequest(video, other, dataset, searchAttributes, from, restarted, listener, job);
     }
 }

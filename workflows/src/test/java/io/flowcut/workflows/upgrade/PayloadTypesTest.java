@@ -13,7 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.GpuUse;
-import io.flowcut.workflows.WorkflowStatus;
+import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.SelfTrainRequest;
@@ -79,7 +79,7 @@ public class PayloadTypesTest {
             Set.of(LabelRequest.class, AssembleRequest.class, TrainRequest.class, SelfTrainRequest.class);
 
     private static final Set<Class<?>> NO_PAYLOADS =
-            Set.of(ActivityStubs.class, WorkflowStatus.Details.class, Plan.class);
+            Set.of(ActivityStubs.class, StagedWorkflow.Details.class, Plan.class);
 
     private static final ObjectMapper JSON = JacksonJsonPayloadConverter.newDefaultObjectMapper();
 

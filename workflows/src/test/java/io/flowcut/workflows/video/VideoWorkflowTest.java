@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.WorkflowStatus;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FixedConfig;
@@ -673,7 +673,7 @@ class VideoWorkflowTest {
 
     @Test
     void setsSearchAttributesOfAServiceThatHasThem(TestWorkflowEnvironment environment) {
-        for (var key : List.of(WorkflowStatus.DATASET, WorkflowStatus.STAGE, WorkflowStatus.STATE)) {
+        for (var key : List.of(StagedWorkflow.DATASET, StagedWorkflow.STAGE, StagedWorkflow.STATE)) {
             environment.registerSearchAttribute(key.getName(), IndexedValueType.INDEXED_VALUE_TYPE_KEYWORD);
         }
         VideoRequest plain = request(16, 1);
@@ -690,9 +690,9 @@ class VideoWorkflowTest {
         workflow.labelVideo(request);
 
         var attributes = WorkflowStub.fromTyped(workflow).describe().getTypedSearchAttributes();
-        assertThat(attributes.get(WorkflowStatus.DATASET)).isEqualTo("set");
-        assertThat(attributes.get(WorkflowStatus.STAGE)).isEqualTo("matching");
-        assertThat(attributes.get(WorkflowStatus.STATE)).isEqualTo("done");
+        assertThat(attributes.get(StagedWorkflow.DATASET)).isEqualTo("set");
+        assertThat(attributes.get(StagedWorkflow.STAGE)).isEqualTo("matching");
+        assertThat(attributes.get(StagedWorkflow.STATE)).isEqualTo("done");
     }
 
     private static void workUntilCancelled(FakeSteps.Call call, List<String> cancelled) {

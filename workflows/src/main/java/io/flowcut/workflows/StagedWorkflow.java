@@ -2,6 +2,7 @@ package io.flowcut.workflows;
 
 import io.temporal.common.SearchAttributeKey;
 import io.temporal.common.SearchAttributeUpdate;
+import io.temporal.failure.TemporalFailure;
 import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.Workflow;
 import java.time.Instant;
@@ -9,13 +10,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Stage and state of a running workflow: holds new work back while it is paused, answers the query for progress, writes
- * the current details for Temporal's UI, and keeps the search attributes up to date, which the service must know before a request may ask for them. Belongs to workflow code; its clock is the workflow's.
+ * A workflow that passes through stages and can be paused. It holds new work back during a pause, computes its progress, writes the current
+ * details for Temporal's UI, and keeps the search attributes up to date, which the service must know before a request may ask for them.
  */
-public final class WorkflowStatus {
+public abstract class StagedWorkflow {
     public static final SearchAttributeKey<String> DATASET = SearchAttributeKey.forKeyword("FlowCutDataset");
 
     /** As {@link Progress#stage()}. */
@@ -26,7 +28,6 @@ public final class WorkflowStatus {
 
     private static final String RUNNING = "running";
 
-    private final Supplier<Details> details;
     private String stage = "starting";
     private String state = RUNNING;
     private boolean searchAttributes;
@@ -44,10 +45,8 @@ public final class WorkflowStatus {
      */
     public record Details(String title, long done, long total, String unit, List<String> facts) {}
 
-    /** @param details asked whenever the stage or the state changes, and by {@link #show} */
-    public WorkflowStatus(Supplier<Details> details) {
-        this.details = details;
-    }
+    /** Asked whenever the stage or the state changes, and by {@link #show}. */
+    protected abstract Details details();
 
     /**
      * Begins a run; called first thing in the workflow method, whose cancellation is shown from then on.
@@ -55,7 +54,7 @@ public final class WorkflowStatus {
      * @param dataset name of the dataset, if any
      * @param attributes whether the service knows our search attributes
      */
-    public void begin(Optional<String> dataset, boolean attributes) {
+    protected void begin(Optional<String> dataset, boolean attributes) {
         searchAttributes = attributes;
         if (attributes) {
             dataset.ifPresent(name -> Workflow.upsertTypedSearchAttributes(DATASET.valueSet(name)));
@@ -68,24 +67,49 @@ public final class WorkflowStatus {
         });
     }
 
+    /**
+     * Does the work of a run that has begun, and shows how it ended.
+     *
+     * @param cleanUp is given a failure or a cancellation before the workflow ends with it
+     */
+    protected <R> R complete(Supplier<R> work, Consumer<TemporalFailure> cleanUp) {
+        try {
+            R result = work.get();
+            end("done");
+            return result;
+        } catch (TemporalFailure e) {
+            cleanUp.accept(e);
+            // A cancelled workflow ends as cancelled, whichever of its activities or children said so first.
+            CancellationScope.throwCanceled();
+            end("failed");
+            throw e;
+        }
+    }
+
     /** Goes on with the clock of an earlier run of the same workflow. */
-    public void resumeClock(long started) {
+    protected void resumeClock(long started) {
         startedMillis = started;
     }
 
     /** Workflow time of the start, moved on by the length of every pause, in milliseconds since 1970. */
-    public long startedMillis() {
+    protected long startedMillis() {
         return startedMillis;
     }
 
-    public void stage(String name) {
+    protected void stage(String name) {
         stage = name;
         upsert(STAGE.valueSet(name));
         show();
     }
 
+    /** Shows a stage, and waits until its work may begin. */
+    public void enter(String name) {
+        stage(name);
+        awaitRunning();
+    }
+
     /** Ends in the given state, {@code done} or {@code failed}. */
-    public void end(String last) {
+    protected void end(String last) {
         state = last;
         showState();
     }
@@ -137,7 +161,7 @@ public final class WorkflowStatus {
 
     /** Brings the current details up to date. They add nothing to the history: the UI asks a worker for them. */
     public void show() {
-        Details now = details.get();
+        Details now = details();
         List<String> lines = new ArrayList<>();
         lines.add("State: " + state() + (state.equals("done") ? "" : ", in the stage " + stage));
         if (now.total() > 0) {
