@@ -7,7 +7,6 @@ import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
-import io.temporal.activity.ActivityMethod;
 import java.util.Comparator;
 import java.util.List;
 
@@ -65,10 +64,8 @@ public interface AssemblyActivities {
     }
 
     /** Filters the segments of one label output into the store; what is there already is reused. */
-    @ActivityMethod
     SegmentSelection selectSegments(SelectRequest request);
 
     /** Splits the videos, writes the dataset and returns the counts; idempotent. */
-    @ActivityMethod
     AssemblyResult writeDataset(WriteRequest request);
 }

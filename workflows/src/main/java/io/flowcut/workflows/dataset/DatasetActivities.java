@@ -7,7 +7,6 @@ import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import io.temporal.activity.ActivityInterface;
-import io.temporal.activity.ActivityMethod;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -55,23 +54,18 @@ public interface DatasetActivities {
     record AssembleRequest(String name, ArtifactRef outcomes, PipelineConfig config, String output) {}
 
     /** Splits a manifest, so that any of its videos is found without reading those before it. */
-    @ActivityMethod
     ManifestIndex indexManifest(ArtifactRef manifest);
 
     /** The next videos of a pass, in manifest order; fewer than asked for only at its end. */
-    @ActivityMethod
     List<PlacedVideo> readVideos(VideosRequest request);
 
     /** Adds outcomes to those in the store, a tree of small objects; returns the reference to the new root. */
-    @ActivityMethod
     ArtifactRef recordOutcomes(OutcomesRequest request);
 
     /** Writes a video's masks; idempotent. Returns its time, which workers of earlier releases do not. */
-    @ActivityMethod
     @Nullable
     StepStats exportMasks(ExportRequest request);
 
     /** Writes annotations.json and segments.json and returns the counts. */
-    @ActivityMethod
     DatasetResult assemble(AssembleRequest request);
 }

@@ -8,7 +8,6 @@ import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.activity.ActivityInterface;
-import io.temporal.activity.ActivityMethod;
 import java.util.List;
 
 /** Turns requests as users write them into those that name everything, and brings labels to their place. */
@@ -39,26 +38,20 @@ public interface RequestActivities {
     record Assembled(AssemblyRequest request, AssemblyResult result, long startedMillis) {}
 
     /** Reads a {@link io.flowcut.workflows.api.LabelRequest}, and finds its videos. */
-    @ActivityMethod
     OpenedLabels openLabels(Object request);
 
     /** Moves labels from the staging folder to their place, and writes run.json and the report beside them. */
-    @ActivityMethod
     LabelResult publishLabels(StagedLabels labels);
 
     /** Removes the staging folder of labels that will not be finished. */
-    @ActivityMethod
     void discardLabels(OpenedLabels opened);
 
     /** Reads an {@link io.flowcut.workflows.api.AssembleRequest}. */
-    @ActivityMethod
     AssemblyRequest openAssembly(Object request);
 
     /** Records the MLflow run of a dataset, and returns warnings; it does not fail when the server is away. */
-    @ActivityMethod
     List<String> trackAssembly(Assembled dataset);
 
     /** Reads a {@link io.flowcut.workflows.api.TrainRequest}. */
-    @ActivityMethod
     TrainingRequest openTraining(Object request);
 }

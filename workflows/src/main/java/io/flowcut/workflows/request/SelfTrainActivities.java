@@ -11,7 +11,6 @@ import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
-import io.temporal.activity.ActivityMethod;
 import java.util.Map;
 import java.util.Optional;
 
@@ -72,22 +71,17 @@ public interface SelfTrainActivities {
             String cause) {}
 
     /** Reads a {@link io.flowcut.workflows.api.SelfTrainRequest}, and finds its videos. */
-    @ActivityMethod
     Stages openSelfTraining(Object request);
 
     /** The training of a model that learns from a few frames. Where these have changed since an earlier model learned, it starts from that. */
-    @ActivityMethod
     TrainingRequest openLearning(Stages stages, AssembleResult dataset);
 
     /** Says what the model is to label. */
-    @ActivityMethod
     OpenedLabels openPrediction(Stages stages);
 
     /** Compares the labels of the model with the first ones, and writes comparison.json. */
-    @ActivityMethod
     Comparison compareLabels(Stages stages);
 
     /** Brings the parent run in MLflow up to date; it does not fail when the server is away. */
-    @ActivityMethod
     Tracked trackSelfTraining(StagesReached reached);
 }

@@ -2,7 +2,6 @@ package io.flowcut.workflows.training;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.temporal.activity.ActivityInterface;
-import io.temporal.activity.ActivityMethod;
 import java.util.Optional;
 
 /** Telling MLflow of a training. */
@@ -38,6 +37,5 @@ public interface TrackingActivities {
      * Sends what the tracking server does not have yet. It asks the server for that, so that calls may be left out or
      * repeated. It does not fail when the server is away.
      */
-    @ActivityMethod
     Tracked bringUpToDate(TrackingRequest request);
 }

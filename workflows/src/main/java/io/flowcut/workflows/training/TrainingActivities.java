@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.temporal.activity.ActivityInterface;
-import io.temporal.activity.ActivityMethod;
 import java.util.List;
 import java.util.Optional;
 
@@ -71,29 +70,23 @@ public interface TrainingActivities {
     }
 
     /** Looks whether a dataset can be trained on. */
-    @ActivityMethod
     TrainingData openData(DataRequest request);
 
     /** The state of a round: that of its last checkpoint in the store, or its start. */
-    @ActivityMethod
     RoundState prepareRound(RoundRequest request);
 
     /**
      * Takes steps, and keeps a checkpoint every {@code training.checkpointSteps} and at the end. Ends before {@code until}
      * after some minutes, and when it is cancelled; then as well with what it has.
      */
-    @ActivityMethod
     LegResult trainLeg(LegRequest request);
 
     /** Metrics of a model; those of one that was judged before come from the store. */
-    @ActivityMethod
     Validation validateModel(ValidationRequest request);
 
     /** Predicts the labels of the next round, and writes them as a dataset. */
-    @ActivityMethod
     TrainingData predictLabels(LabelsRequest request);
 
     /** Writes model, curves and summary into the output folder; returns the URI of the model's folder. */
-    @ActivityMethod
     String publishModel(PublishRequest request);
 }

@@ -2,7 +2,6 @@ package io.flowcut.workflows.video;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.temporal.activity.ActivityInterface;
-import io.temporal.activity.ActivityMethod;
 import java.util.Optional;
 
 /**
@@ -24,23 +23,18 @@ public interface ChunkActivities {
     }
 
     /** Flow from each frame to those a stride later and earlier. */
-    @ActivityMethod
     FlowDone estimateFlow(ChunkRequest chunk);
 
     /** Features of the picture and the flow, for each token of a frame. */
-    @ActivityMethod
     StepStats extractFeatures(ChunkRequest chunk);
 
     /** Token masks by normalised cuts. */
-    @ActivityMethod
     StepStats cutFrames(ChunkRequest chunk);
 
     /** Token masks by a trained model, in place of features and cuts. */
-    @ActivityMethod
     StepStats predictMasks(ChunkRequest chunk);
 
     /** The objects that a detector finds in the key frames. */
-    @ActivityMethod
     StepStats detectObjects(ChunkRequest chunk);
 
     /**
@@ -48,7 +42,6 @@ public interface ChunkActivities {
      *
      * @param video all frames, repeats too
      */
-    @ActivityMethod
     StepStats followPrompts(ChunkRequest video);
 
     /**
@@ -56,6 +49,5 @@ public interface ChunkActivities {
      *
      * @param frames a chunk of the view, or all of it
      */
-    @ActivityMethod
     StepStats runStage(DeclaredStage stage, ChunkRequest frames);
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.temporal.activity.ActivityInterface;
-import io.temporal.activity.ActivityMethod;
 
 /** The steps that give tracks their classes. */
 @ActivityInterface
@@ -19,18 +18,14 @@ public interface ClassActivities {
     record ClusterRequest(ArtifactRef outcomes, PipelineConfig config) {}
 
     /** Whether all that {@link #embedTracks} computes is stored. It runs no network. */
-    @ActivityMethod
     boolean hasEmbeddings(NamingRequest request);
 
     /** Embeds the tracks, and the phrases or examples of the classes. What is stored is not computed again. */
-    @ActivityMethod
     StepStats embedTracks(NamingRequest request);
 
     /** The video with a class for each track, and without the tracks that have none. It runs no network. */
-    @ActivityMethod
     VideoResult nameTracks(NamingRequest request);
 
     /** Clusters the tracks of all videos together; returns the outcomes with each track named after its cluster. */
-    @ActivityMethod
     ArtifactRef clusterTracks(ClusterRequest request);
 }

@@ -6,7 +6,6 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
-import io.temporal.activity.ActivityMethod;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,10 +93,8 @@ public interface VideoActivities {
     }
 
     /** Reads the whole video once: counts, sizes, digest. Fails with BadInput when there is nothing to label. */
-    @ActivityMethod
     VideoInfo probe(VideoSource source);
 
-    @ActivityMethod
     ChunksMissing findMissing(ChunkSearch search);
 
     /**
@@ -124,11 +121,9 @@ public interface VideoActivities {
      *
      * @param video all frames, repeats too
      */
-    @ActivityMethod
     ObjectsFound findObjects(ChunkRequest video);
 
     /** Brings token masks to the size of the frame. */
-    @ActivityMethod
     StepStats refineMasks(ChunkRequest chunk);
 
     /**
@@ -136,6 +131,5 @@ public interface VideoActivities {
      *
      * @param video all frames, repeats too
      */
-    @ActivityMethod
     MatchingResult matchMasks(ChunkRequest video);
 }

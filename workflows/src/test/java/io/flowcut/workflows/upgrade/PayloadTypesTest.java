@@ -25,7 +25,7 @@ import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.config.TrainingConfig;
-import io.temporal.activity.ActivityMethod;
+import io.temporal.activity.ActivityInterface;
 import io.temporal.common.converter.JacksonJsonPayloadConverter;
 import io.temporal.workflow.SignalMethod;
 import io.temporal.workflow.UpdateMethod;
@@ -131,9 +131,9 @@ public class PayloadTypesTest {
         }
         CLASSES.stream()
                 .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-                .filter(method -> Stream.of(
-                                WorkflowMethod.class, ActivityMethod.class, SignalMethod.class, UpdateMethod.class)
-                        .anyMatch(method::isAnnotationPresent))
+                .filter(method -> method.getDeclaringClass().isAnnotationPresent(ActivityInterface.class)
+                        || Stream.of(WorkflowMethod.class, SignalMethod.class, UpdateMethod.class)
+                                .anyMatch(method::isAnnotationPresent))
                 .forEach(method -> parts.put(
                         name(method),
                         Stream.of(method.getGenericParameterTypes())
