@@ -25,8 +25,8 @@ import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** The registry of architectures. A new one is a folder beside this class, and a line here. */
 public final class Architectures {
@@ -64,9 +64,9 @@ public final class Architectures {
     /** The folder that {@link #open} would open. */
     public static ModelFolder find(ModelCache cache, String name, ModelCard.Kind kind) {
         ModelFolder folder = find(cache, name);
-        if (folder.card().kind() != kind) {
-            throw missingModel(
-                    folder.path(), "a model for " + folder.card().kind().word() + ", not for " + kind.word());
+        ModelCard.Kind found = folder.card().kind();
+        if (found != kind) {
+            throw missingModel(folder.path(), "a model for " + found.word() + ", not for " + kind.word());
         }
         // It refuses a network that FlowCut does not know.
         of(folder);
@@ -89,14 +89,14 @@ public final class Architectures {
             // Bad input would blame the video.
             throw new FlowCutException(ErrorType.MISSING_MODEL, String.valueOf(e.getMessage()), e);
         }
-        return possible.stream()
-                .filter(one ->
-                        one.kind() == folder.card().kind() && one.hub().types().isEmpty() == graph)
-                .findFirst()
-                .orElseThrow(() -> missingModel(
-                        folder.path(),
-                        folder.card().file() + " is no network for "
-                                + folder.card().kind().word()));
+        ModelCard card = folder.card();
+        for (Architecture<?> one : possible) {
+            if (one.kind() == card.kind() && one.hub().types().isEmpty() == graph) {
+                return one;
+            }
+        }
+        throw missingModel(
+                folder.path(), card.file() + " is no network for " + card.kind().word());
     }
 
     /**
@@ -106,14 +106,15 @@ public final class Architectures {
      */
     public static Architecture<?> of(Path config) {
         String type = TransformersConfig.type(TransformersConfig.read(config));
-        return ALL.stream()
-                .filter(one -> one.hub().types().contains(type))
-                .findFirst()
-                .orElseThrow(() -> FlowCutException.badInput(
-                        config.toString(),
-                        "the network is " + type + ", which FlowCut does not know; it knows "
-                                + ALL.stream()
-                                        .flatMap(one -> one.hub().types().stream())
-                                        .collect(Collectors.joining(", "))));
+        List<String> known = new ArrayList<>();
+        for (Architecture<?> one : ALL) {
+            if (one.hub().types().contains(type)) {
+                return one;
+            }
+            known.addAll(one.hub().types());
+        }
+        throw FlowCutException.badInput(
+                config,
+                "the network is " + type + ", which FlowCut does not know; it knows " + String.join(", ", known));
     }
 }

@@ -154,32 +154,24 @@ public final class Benchmark {
                 yield batched(network.batch(WIDTH, HEIGHT), pair, false, network::estimateAll, FlowField::vectors);
             }
             case FEATURES -> {
-                String size = card.input().fixedSize().map(Object::toString).orElse(features.size());
-                TokenNetwork network = new TokenNetwork(
-                        new FeaturesConfig(card.name(), size),
-                        open(folder, runtime, TensorNetwork.class),
-                        card.input());
+                Model<TensorNetwork> model = open(folder, runtime, TensorNetwork.class);
+                TokenNetwork network = TokenNetwork.atAnySize(features, model, card.input());
                 yield batched(network.batch(WIDTH, HEIGHT), frame, false, network::run, tokens -> tokens);
             }
             case DETECTOR -> {
                 Model<GraphDetector> model = open(folder, runtime, GraphDetector.class);
-                yield batched(
-                        Detector.batch(model.network()).size(),
-                        frame,
-                        true,
-                        frames -> model.run("frames", detector -> detector.outputs(frames)),
-                        Benchmark::sorted);
+                Function<List<RgbImage>, List<List<Tensor>>> detect =
+                        frames -> model.run("frames", detector -> detector.outputs(frames));
+                yield batched(Detector.batch(model.network()).size(), frame, true, detect, Benchmark::sorted);
             }
             case OUTLINE -> {
                 Model<Sam> model = open(folder, runtime, Sam.class);
                 int side = model.run("loading", Sam::sceneSide);
                 Tensor image = new ImageTensor(card.input()).of(List.of(frame), side, side);
                 Prompt box = Prompt.box(side / 4f, side / 4f, side / 2f, side / 2f);
-                yield new Work(
-                        1,
-                        false,
-                        () -> model.run("a frame", sam -> sam.segment(sam.see(image), box))
-                                .logits());
+                Function<Sam, float[]> segment =
+                        sam -> sam.segment(sam.see(image), box).logits();
+                yield new Work(1, false, () -> model.run("a frame", segment));
             }
             case CLASSES -> {
                 SiglipEncoder encoder = new SiglipEncoder(open(folder, runtime, Siglip.class));
@@ -196,20 +188,15 @@ public final class Benchmark {
 
     /** The runtime unloads it. */
     private static <N extends AutoCloseable> Model<N> open(ModelFolder folder, ModelRuntime runtime, Class<N> type) {
-        return Architectures.open(
-                runtime,
-                folder.path().toAbsolutePath().toString(),
-                folder.card().kind(),
-                type);
+        String path = folder.path().toAbsolutePath().toString();
+        return Architectures.open(runtime, path, folder.card().kind(), type);
     }
 
     private static <I, O> Work batched(
             int batch, I input, boolean sideBySide, Function<List<I>, List<O>> network, Function<O, float[]> numbers) {
+        List<I> inputs = Collections.nCopies(batch, input);
         return new Work(
-                batch,
-                sideBySide,
-                () -> numbers.apply(
-                        network.apply(Collections.nCopies(batch, input)).get(batch - 1)));
+                batch, sideBySide, () -> numbers.apply(network.apply(inputs).get(batch - 1)));
     }
 
     /** Detections of nearly equal scores change places from one device to another. */
@@ -249,11 +236,8 @@ public final class Benchmark {
         long start = System.nanoTime();
         long frames = 0;
         do {
-            frames += IntStream.range(0, calls)
-                    .parallel()
-                    .mapToObj(any -> work.call().get())
-                    .mapToInt(any -> work.frames())
-                    .sum();
+            IntStream.range(0, calls).parallel().forEach(any -> work.call().get());
+            frames += (long) calls * work.frames();
         } while (System.nanoTime() - start < TIMED.toNanos());
         return new Result(device, output, frames * 1e9 / (System.nanoTime() - start), 0);
     }

@@ -8,6 +8,7 @@ import ai.djl.nn.Parameter;
 import ai.djl.nn.convolutional.Conv2d;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Attention;
+import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.CubicCurve;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
@@ -17,97 +18,70 @@ import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * DINOv2 (Oquab et al., DINOv2: Learning Robust Visual Features without Supervision, 2024): a vision transformer that learned
  * from images alone. Weights have the names that they have on the Hugging Face hub.
  */
-final class Dinov2 extends Layer {
+final class Dinov2 extends ConfiguredLayer {
+    private final int width = size("hidden_size");
+    private final int heads = size("num_attention_heads");
+    private final int patch = size("patch_size");
+    private final int side = size("image_size") / patch;
+    private final int registerCount = size("num_register_tokens");
+    private final double epsilon = config.path("layer_norm_eps").asDouble();
+    /** Whether one half of the hidden numbers weighs the other (Shazeer, GLU Variants, 2020). */
+    private final boolean gated = config.path("use_swiglu_ffn").asBoolean();
 
-    private final Parameter patches;
-    private final Parameter patchShift;
-    private final Parameter classToken;
-    private final Parameter places;
+    private final Parameter patches =
+            pretrained("embeddings.patch_embeddings.projection.weight", width, 3, patch, patch);
+    private final Parameter patchShift = pretrained("embeddings.patch_embeddings.projection.bias", width);
+    private final Parameter classToken = pretrained("embeddings.cls_token", 1, 1, width);
+    private final Parameter places = pretrained("embeddings.position_embeddings", 1, 1L + side * side, width);
     /** Tokens of no place, which newer models have (Darcet et al., Vision Transformers Need Registers, 2024). */
-    private final Optional<Parameter> registers;
+    private final @Nullable Parameter registers =
+            registerCount > 0 ? pretrained("embeddings.register_tokens", 1, registerCount, width) : null;
 
-    private final List<Block> blocks = new ArrayList<>();
-    private final LayerNormalization last;
-    private final int width;
-    private final int patch;
-    private final int side;
+    private final List<Block> blocks = parts("encoder.layer.", size("num_hidden_layers"), i -> new Block());
+    private final LayerNormalization last = part("layernorm", new LayerNormalization(width, epsilon));
 
-    /** @param config its config.json */
     Dinov2(JsonNode config) {
-        width = config.path("hidden_size").asInt();
-        patch = config.path("patch_size").asInt();
-        side = config.path("image_size").asInt() / patch;
-        patches = pretrained("embeddings.patch_embeddings.projection.weight", width, 3, patch, patch);
-        patchShift = pretrained("embeddings.patch_embeddings.projection.bias", width);
-        classToken = pretrained("embeddings.cls_token", 1, 1, width);
-        places = pretrained("embeddings.position_embeddings", 1, 1L + side * side, width);
-        int count = config.path("num_register_tokens").asInt();
-        registers =
-                count > 0 ? Optional.of(pretrained("embeddings.register_tokens", 1, count, width)) : Optional.empty();
-        double epsilon = config.path("layer_norm_eps").asDouble();
-        int heads = config.path("num_attention_heads").asInt();
-        int hidden = width * config.path("mlp_ratio").asInt();
-        boolean gated = config.path("use_swiglu_ffn").asBoolean();
-        for (int i = 0; i < config.path("num_hidden_layers").asInt(); i++) {
-            blocks.add(part("encoder.layer." + i, new Block(width, heads, hidden, gated, epsilon)));
-        }
-        last = part("layernorm", new LayerNormalization(width, epsilon));
+        super(config);
     }
 
     /** A token for the whole image, then one for each patch: attention, then two layers. */
-    private static final class Block extends Layer {
-        private final LayerNormalization before;
-        private final Dense queries;
-        private final Dense keys;
-        private final Dense values;
-        private final Dense mixed;
-        private final Parameter attentionScale;
-        private final LayerNormalization between;
-        private final Dense widening;
-        private final Dense narrowing;
-        private final Parameter scale;
-        private final int heads;
-        private final boolean gated;
-
-        /** @param gated whether one half of the hidden numbers weighs the other (Shazeer, GLU Variants, 2020) */
-        Block(int width, int heads, int hidden, boolean gated, double epsilon) {
-            this.heads = heads;
-            before = part("norm1", new LayerNormalization(width, epsilon));
-            queries = part("attention.attention.query", new Dense(width, width));
-            keys = part("attention.attention.key", new Dense(width, width));
-            values = part("attention.attention.value", new Dense(width, width));
-            mixed = part("attention.output.dense", new Dense(width, width));
-            attentionScale = pretrained("layer_scale1.lambda1", width);
-            between = part("norm2", new LayerNormalization(width, epsilon));
-            this.gated = gated;
-            int half = (hidden * 2 / 3 + 7) / 8 * 8;
-            widening = gated
-                    ? part("mlp.weights_in", new Dense(width, 2 * half))
-                    : part("mlp.fc1", new Dense(width, hidden));
-            narrowing =
-                    gated ? part("mlp.weights_out", new Dense(half, width)) : part("mlp.fc2", new Dense(hidden, width));
-            scale = pretrained("layer_scale2.lambda1", width);
-        }
+    private final class Block extends Layer {
+        private final int hidden = gated ? (width * size("mlp_ratio") * 2 / 3 + 7) / 8 * 8 : width * size("mlp_ratio");
+        private final LayerNormalization before = part("norm1", new LayerNormalization(width, epsilon));
+        private final Dense queries = part("attention.attention.query", new Dense(width, width));
+        private final Dense keys = part("attention.attention.key", new Dense(width, width));
+        private final Dense values = part("attention.attention.value", new Dense(width, width));
+        private final Dense mixed = part("attention.output.dense", new Dense(width, width));
+        private final Parameter attentionScale = pretrained("layer_scale1.lambda1", width);
+        private final LayerNormalization between = part("norm2", new LayerNormalization(width, epsilon));
+        private final Dense widening = gated
+                ? part("mlp.weights_in", new Dense(width, 2 * hidden))
+                : part("mlp.fc1", new Dense(width, hidden));
+        private final Dense narrowing = part(gated ? "mlp.weights_out" : "mlp.fc2", new Dense(hidden, width));
+        private final Parameter scale = pretrained("layer_scale2.lambda1", width);
 
         /** @param tokens of all images (B * N, C): in one long list, products are faster and add the shift as well */
         NDArray apply(Pass pass, NDArray tokens, long batch) {
-            NDArray x =
-                    tokens.add(attend(pass, before.apply(pass, tokens), batch).mul(pass.exact(attentionScale)));
+            NDArray normal = before.apply(pass, tokens);
+            Function<Dense, NDArray> projected = map -> map.apply(pass, normal).reshape(batch, -1, width);
+            NDArray mixture = Attention.multiHead(
+                    heads, projected.apply(queries), projected.apply(keys), projected.apply(values));
+            NDArray x = tokens.add(mixed.apply(pass, mixture.reshape(-1, width)).mul(pass.exact(attentionScale)));
             NDArray wide = widening.apply(pass, between.apply(pass, x));
             return x.add(narrowing.apply(pass, activated(wide)).mul(pass.exact(scale)));
         }
 
         /** The same for tokens (B, N, C). */
-        Value export(Value tokens, int width) {
+        Value export(Value tokens) {
             OnnxGraph graph = tokens.graph();
             Value normal = before.export(tokens);
             Value q = queries.export(normal).reshape(0, 0, heads, -1).transpose(0, 2, 1, 3);
@@ -139,53 +113,35 @@ final class Dinov2 extends Layer {
             NDList halves = wide.split(2, 1);
             return Activation.swish(halves.get(0), 1).mul(halves.get(1));
         }
-
-        private NDArray attend(Pass pass, NDArray x, long batch) {
-            NDArray mixture = Attention.attend(
-                    split(queries.apply(pass, x), batch),
-                    split(keys.apply(pass, x), batch),
-                    split(values.apply(pass, x), batch));
-            return mixed.apply(pass, mixture.swapAxes(1, 2).reshape(x.getShape()));
-        }
-
-        /** (B * N, C) to (B, heads, N, C / heads). */
-        private NDArray split(NDArray array, long batch) {
-            return array.reshape(batch, -1, heads, array.getShape().get(1) / heads)
-                    .swapAxes(1, 2);
-        }
     }
 
     /**
      * The features of the patches.
      *
-     * @param pictures (B, 3, H, W), normalised; H and W are multiples of the patch
+     * @param images (B, 3, H, W), normalised; H and W are multiples of the patch
      * @return (B, tokens, features), the token of the whole image first
      */
-    NDArray process(Pass pass, NDArray pictures) {
-        long batch = pictures.getShape().get(0);
-        NDArray x = embed(pass, pictures).reshape(-1, width);
+    NDArray process(Pass pass, NDArray images) {
+        long batch = images.size(0);
+        long rows = images.size(2) / patch;
+        long columns = images.size(3) / patch;
+        NDArray seen = Conv2d.conv2d(images, pass.weight(patches), pass.weight(patchShift), new Shape(patch, patch))
+                .singletonOrThrow()
+                .reshape(batch, width, rows * columns)
+                .swapAxes(1, 2);
+        NDArray leading = leadingTokens(pass);
+        NDArray x = leading.broadcast(batch, leading.size(1), width)
+                .concat(seen.add(positions(pass, rows, columns)), 1)
+                .reshape(-1, width);
         for (Block block : blocks) {
             x = block.apply(pass, x, batch);
         }
         return last.apply(pass, x).reshape(batch, -1, width);
     }
 
-    private NDArray embed(Pass pass, NDArray pictures) {
-        long batch = pictures.getShape().get(0);
-        long rows = pictures.getShape().get(2) / patch;
-        long columns = pictures.getShape().get(3) / patch;
-        NDArray seen = Conv2d.conv2d(pictures, pass.weight(patches), pass.weight(patchShift), new Shape(patch, patch))
-                .singletonOrThrow()
-                .reshape(batch, width, rows * columns)
-                .swapAxes(1, 2);
-        NDArray leading = leadingTokens(pass);
-        return leading.broadcast(batch, leading.getShape().get(1), width)
-                .concat(seen.add(positions(pass, rows, columns)), 1);
-    }
-
     /** (1, rows * columns, C): the position embeddings of a grid of patches. */
     private NDArray positions(Pass pass, long rows, long columns) {
-        CubicCurve curve = registers.isPresent() ? CubicCurve.SMOOTH : CubicCurve.PLAIN;
+        CubicCurve curve = registers == null ? CubicCurve.PLAIN : CubicCurve.SMOOTH;
         NDArray learned = pass.exact(places).get(":, 1:").reshape(side, side, width);
         return curve.resize(pass, learned, rows, columns).reshape(1, rows * columns, width);
     }
@@ -193,7 +149,7 @@ final class Dinov2 extends Layer {
     /** (1, tokens, C): the class token and the registers. */
     private NDArray leadingTokens(Pass pass) {
         NDArray whole = pass.exact(classToken).add(pass.exact(places).get(":, 0:1"));
-        return registers.map(extra -> whole.concat(pass.exact(extra), 1)).orElse(whole);
+        return registers == null ? whole : whole.concat(pass.exact(registers), 1);
     }
 
     /**
@@ -205,17 +161,14 @@ final class Dinov2 extends Layer {
     Value export(Pass pass, Value images, int rows, int columns) {
         OnnxGraph graph = images.graph();
         Tensor leading = EngineArrays.tensor(leadingTokens(pass));
-        Value seen = images.apply(
-                        "Conv",
-                        Map.of("strides", new long[] {patch, patch}),
-                        graph.constant(patches),
-                        graph.constant(patchShift))
+        Map<String, Object> strides = Map.of("strides", new long[] {patch, patch});
+        Value seen = images.apply("Conv", strides, graph.constant(patches), graph.constant(patchShift))
                 .reshape(0, width, -1)
                 .transpose(0, 2, 1)
                 .add(graph.constant(EngineArrays.tensor(positions(pass, rows, columns))));
         Value x = graph.constant(leading).forEachOf(seen, 3).concat(1, seen);
         for (Block block : blocks) {
-            x = block.export(x, width);
+            x = block.export(x);
         }
         return last.export(x).split(1, leading.length(1), (long) rows * columns).get(1);
     }

@@ -49,10 +49,8 @@ public final class Dinov2Network implements TensorNetwork {
     @Override
     public List<Tensor> run(List<Tensor> inputs) {
         Tensor images = inputs.get(0);
-        return List.of(
-                sideBySide.isPresent() && images.length(0) > 1
-                        ? sideBySide.get().run(images, this::compute)
-                        : compute(images));
+        boolean several = sideBySide.isPresent() && images.length(0) > 1;
+        return List.of(several ? sideBySide.get().run(images, this::compute) : compute(images));
     }
 
     /** Adds the network to an ONNX graph: normalised images (B, 3, H, W) of so many patches to (B, patches, features). */
@@ -60,8 +58,8 @@ public final class Dinov2Network implements TensorNetwork {
         return Pass.infer(manager, pass -> network.export(pass, images, rows, columns));
     }
 
-    private Tensor compute(Tensor pictures) {
-        return Pass.infer(manager, pass -> EngineArrays.tensor(network.process(pass, pass.constant(pictures))));
+    private Tensor compute(Tensor images) {
+        return Pass.infer(manager, pass -> EngineArrays.tensor(network.process(pass, pass.constant(images))));
     }
 
     @Override

@@ -38,11 +38,11 @@ public record ObjectCrop(RgbImage image, byte[] mask) {
         int side = (int) Math.max(SMALLEST, MARGIN * Math.max(box.width(), box.height()));
         int left = Math.floorDiv(box.left() + box.right() - side, 2);
         int top = Math.floorDiv(box.top() + box.bottom() - side, 2);
+        Box square = new Box(left, top, side, side);
         byte[] inside = new byte[frame.width() * frame.height()];
         fitted.paint(inside, (byte) 255);
-        return new ObjectCrop(
-                new RgbImage(SIDE, SIDE, square(frame.pixels(), frame, left, top, side, GREY)),
-                square(inside, frame, left, top, side, 0));
+        RgbImage image = new RgbImage(SIDE, SIDE, cut(frame.pixels(), frame, square, GREY));
+        return new ObjectCrop(image, cut(inside, frame, square, 0));
     }
 
     /** An image that is cropped closely around one object. Taking all of it names more tracks rightly than weighting it by objectness. */
@@ -55,20 +55,17 @@ public record ObjectCrop(RgbImage image, byte[] mask) {
      *
      * @param values one or three for each pixel of the frame
      */
-    private static byte[] square(byte[] values, RgbImage frame, int left, int top, int side, int beyond) {
+    private static byte[] cut(byte[] values, RgbImage frame, Box square, int beyond) {
         NativeLibraries.load();
         int channels = values.length / (frame.width() * frame.height());
+        int side = square.width();
         byte[] part = new byte[channels * side * side];
         Arrays.fill(part, (byte) beyond);
-        int from = Math.max(0, left);
-        int length = channels * (Math.min(frame.width(), left + side) - from);
-        for (int y = Math.max(0, top); y < Math.min(frame.height(), top + side); y++) {
-            System.arraycopy(
-                    values,
-                    channels * (y * frame.width() + from),
-                    part,
-                    channels * ((y - top) * side + from - left),
-                    length);
+        Box seen = square.within(new Box(0, 0, frame.width(), frame.height()));
+        for (int y = seen.top(); y < seen.bottom(); y++) {
+            int from = y * frame.width() + seen.left();
+            int to = (y - square.top()) * side + seen.left() - square.left();
+            System.arraycopy(values, channels * from, part, channels * to, channels * seen.width());
         }
         return ImageTensor.resized(part, side, side, SIDE, SIDE);
     }

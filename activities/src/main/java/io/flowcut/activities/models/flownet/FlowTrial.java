@@ -1,7 +1,7 @@
 package io.flowcut.activities.models.flownet;
 
-import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.architecture.Normalisation;
@@ -13,6 +13,7 @@ import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -44,8 +45,8 @@ final class FlowTrial {
 
     FlowTrial(Architecture.Trial<Graph> trial) {
         model = trial.model();
-        config = new FlowConfig(
-                model.card().name(), 1, Math.max(SMALLEST_SIDE, trial.flow().maxSide()));
+        int side = Math.max(SMALLEST_SIDE, trial.flow().maxSide());
+        config = new FlowConfig(model.card().name(), 1, side);
     }
 
     /** A movement of the image's content in pixels; a tall image is as tall as others are wide. */
@@ -67,47 +68,37 @@ final class FlowTrial {
     Finding run() {
         ModelCard.Input input = model.card().input();
         boolean random = model.use().randomWeights();
-        List<Estimate> estimates = MOVEMENTS.stream()
-                .limit(random ? 2 : MOVEMENTS.size())
-                .map(movement -> estimate(movement, input, false))
-                .toList();
-        Estimate worst = estimates.stream()
-                .max(Comparator.comparingDouble(Estimate::error))
-                .orElseThrow();
-        if (random && Double.isFinite(worst.error())) {
+        List<Estimate> estimates = new ArrayList<>();
+        for (Movement movement : random ? MOVEMENTS.subList(0, 2) : MOVEMENTS) {
+            estimates.add(estimate(movement, input, false));
+        }
+        Estimate worst = Collections.max(estimates, Comparator.comparingDouble(Estimate::error));
+        Movement movement = worst.movement();
+        if (!Double.isFinite(worst.error())) {
+            return Finding.wrong("gives numbers that are not finite on images of " + size(movement.tall()));
+        }
+        if (random) {
             return Finding.right("random weights; runs on images of " + size(false) + " and " + size(true));
         }
         if (worst.isRight()) {
-            return Finding.right(String.format(
-                    Locale.ROOT,
-                    "flow right within %.2f pixels on images of %s",
-                    Math.max(0.01, worst.error()),
-                    size(false)));
+            String within = String.format(Locale.ROOT, "%.2f", Math.max(0.01, worst.error()));
+            return Finding.right("flow right within " + within + " pixels on images of " + size(false));
         }
-        if (!Double.isFinite(worst.error())) {
-            return Finding.wrong("gives numbers that are not finite on images of "
-                    + size(worst.movement().tall()));
-        }
-        String off = String.format(
-                Locale.ROOT,
-                "its flow is off by %.1f pixels where an image of %s moved by (%d, %d)",
-                worst.error(),
-                size(worst.movement().tall()),
-                worst.movement().x(),
-                worst.movement().y());
-        Optional<String> mistake = otherConvention(estimates).or(() -> otherSize(estimates));
+        String off = String.format(Locale.ROOT, "its flow is off by %.1f pixels", worst.error()) + " where an image of "
+                + size(movement.tall()) + " moved by (" + movement.x() + ", " + movement.y() + ")";
+        Optional<String> mistake = otherConvention(estimates, /* exchanged= */ false)
+                .or(() -> otherConvention(estimates, /* exchanged= */ true))
+                .or(() -> otherSize(estimates));
         if (mistake.isPresent()) {
             return Finding.wrong(off + ": " + mistake.get());
         }
         for (Normalisation other : Normalisation.besides(input)) {
-            if (isRight(worst.movement(), other.of(input), false)) {
+            if (isRight(movement, other.of(input), false)) {
                 return other.remedy(off + ": it is right with ", input);
             }
         }
-        return Finding.wrong(
-                isRight(worst.movement(), input, true)
-                        ? off + ": it takes blue first; exchange the channels in its module (image.flip(1))"
-                        : off);
+        String blueFirst = ": it takes blue first; exchange the channels in its module (image.flip(1))";
+        return Finding.wrong(isRight(movement, input, true) ? off + blueFirst : off);
     }
 
     private int width(boolean tall) {
@@ -122,10 +113,10 @@ final class FlowTrial {
         int width = width(movement.tall());
         int height = width(!movement.tall());
         Texture texture = new Texture(width + 2 * MARGIN, height + 2 * MARGIN);
-        FlowField field = new NetworkFlow(config, model, input)
-                .estimate(
-                        texture.part(MARGIN, MARGIN, width, height, blueFirst),
-                        texture.part(MARGIN - movement.x(), MARGIN - movement.y(), width, height, blueFirst));
+        RgbImage from = texture.part(MARGIN, MARGIN, width, height, blueFirst);
+        RgbImage to = texture.part(MARGIN - movement.x(), MARGIN - movement.y(), width, height, blueFirst);
+        float[] vectors =
+                new NetworkFlow(config, model, input).estimate(from, to).vectors();
         int inside = (width - 2 * MARGIN) * (height - 2 * MARGIN);
         double[] x = new double[inside];
         double[] y = new double[inside];
@@ -133,69 +124,54 @@ final class FlowTrial {
         for (int row = MARGIN, i = 0; row < height - MARGIN; row++) {
             for (int column = MARGIN; column < width - MARGIN; column++, i++) {
                 int at = 2 * (row * width + column);
-                x[i] = field.vectors()[at];
-                y[i] = field.vectors()[at + 1];
+                x[i] = vectors[at];
+                y[i] = vectors[at + 1];
                 sum += Math.hypot(x[i] - movement.x(), y[i] - movement.y());
             }
         }
         return new Estimate(movement, Median.of(x), Median.of(y), sum / inside);
     }
 
-    /** Whether the vectors would be right with other axes, another direction or another scale. */
-    private static Optional<String> otherConvention(List<Estimate> estimates) {
-        return convention(estimates, Estimate::x, Estimate::y, "")
-                .or(() -> convention(estimates, Estimate::y, Estimate::x, "it gives y before x"));
-    }
-
-    private static Optional<String> convention(
-            List<Estimate> estimates, ToDoubleFunction<Estimate> x, ToDoubleFunction<Estimate> y, String exchanged) {
-        double scaleX = scale(estimates, x, estimate -> estimate.movement().x());
-        double scaleY = scale(estimates, y, estimate -> estimate.movement().y());
-        boolean fits = estimates.stream()
-                .allMatch(estimate -> Math.abs(x.applyAsDouble(estimate) / scaleX
-                                        - estimate.movement().x())
-                                < 1
-                        && Math.abs(y.applyAsDouble(estimate) / scaleY
-                                        - estimate.movement().y())
-                                < 1);
-        if (!fits) {
+    /** Whether the vectors would be right with another direction or scale, and perhaps with their axes exchanged. */
+    private static Optional<String> otherConvention(List<Estimate> estimates, boolean exchanged) {
+        double scaleX = scale(estimates, exchanged ? Estimate::y : Estimate::x, Movement::x);
+        double scaleY = scale(estimates, exchanged ? Estimate::x : Estimate::y, Movement::y);
+        if (Double.isNaN(scaleX) || Double.isNaN(scaleY)) {
             return Optional.empty();
         }
         List<String> mistakes = new ArrayList<>();
-        if (!exchanged.isEmpty()) {
-            mistakes.add(exchanged);
+        if (exchanged) {
+            mistakes.add("it gives y before x");
         }
         if (scaleX < 0 && scaleY < 0) {
             mistakes.add("it leads from the second image to the first");
         }
         if (Math.abs(Math.abs(scaleX) - 1) > 0.1 || Math.abs(Math.abs(scaleY) - 1) > 0.1) {
-            mistakes.add(String.format(
-                    Locale.ROOT,
-                    "its vectors are not in pixels but %.3g (x) and %.3g (y) times as long",
-                    Math.abs(scaleX),
-                    Math.abs(scaleY)));
+            String times = String.format(Locale.ROOT, "%.3g (x) and %.3g (y)", Math.abs(scaleX), Math.abs(scaleY));
+            mistakes.add("its vectors are not in pixels but " + times + " times as long");
         }
         return mistakes.isEmpty() ? Optional.empty() : Optional.of(String.join(", and ", mistakes));
     }
 
-    /** How many times as long a component is as it should be, by least squares. */
+    /** How many times as long a component is as it should be, by least squares; NaN where that leaves an error of a pixel. */
     private static double scale(
-            List<Estimate> estimates, ToDoubleFunction<Estimate> found, ToDoubleFunction<Estimate> wanted) {
+            List<Estimate> estimates, ToDoubleFunction<Estimate> found, ToDoubleFunction<Movement> wanted) {
         double product = 0;
         double square = 0;
-        for (Estimate estimate : estimates) {
-            product += found.applyAsDouble(estimate) * wanted.applyAsDouble(estimate);
-            square += wanted.applyAsDouble(estimate) * wanted.applyAsDouble(estimate);
+        for (Estimate one : estimates) {
+            product += found.applyAsDouble(one) * wanted.applyAsDouble(one.movement);
+            square += wanted.applyAsDouble(one.movement) * wanted.applyAsDouble(one.movement);
         }
-        return product / square;
+        double scale = product / square;
+        boolean fits = estimates.stream()
+                .allMatch(one -> Math.abs(found.applyAsDouble(one) / scale - wanted.applyAsDouble(one.movement)) < 1);
+        return fits ? scale : Double.NaN;
     }
 
     /** Whether the network is right on images of one shape alone. */
     private Optional<String> otherSize(List<Estimate> estimates) {
         for (boolean tall : new boolean[] {false, true}) {
-            if (estimates.stream()
-                    .allMatch(estimate ->
-                            estimate.isRight() == (estimate.movement().tall() == tall))) {
+            if (estimates.stream().allMatch(one -> one.isRight() == (one.movement.tall == tall))) {
                 return Optional.of(
                         "it is right on images of " + size(tall) + " and not on others; " + Finding.ONE_SIZE);
             }
@@ -207,10 +183,8 @@ final class FlowTrial {
         try {
             return estimate(movement, input, blueFirst).isRight();
         } catch (FlowCutException e) {
-            if (e.type() == ErrorType.BAD_MODEL) {
-                return false;
-            }
-            throw e;
+            e.rethrowUnless(ErrorType.BAD_MODEL);
+            return false;
         }
     }
 }

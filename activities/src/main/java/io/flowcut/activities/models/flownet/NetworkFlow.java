@@ -11,6 +11,7 @@ import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.workflows.config.FlowConfig;
@@ -20,6 +21,7 @@ import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Flow by a network, such as RAFT (Teed and Deng, RAFT: Recurrent All-Pairs Field Transforms for Optical Flow, ECCV 2020).
@@ -43,7 +45,7 @@ public final class NetworkFlow implements FlowEstimator {
     private final FlowConfig config;
     private final Model<Graph> model;
     private final ImageTensor images;
-    private Optional<BatchSize> batch = Optional.empty();
+    private @Nullable BatchSize batch;
 
     /** @param model closed with this */
     public NetworkFlow(FlowConfig config, Model<Graph> model) {
@@ -67,20 +69,17 @@ public final class NetworkFlow implements FlowEstimator {
         if (pairs.isEmpty()) {
             return List.of();
         }
-        RgbImage first = pairs.get(0).from();
-        ImageSize size = fieldSize(first.width(), first.height());
-        return batchSize(first.width(), first.height()).run(pairs, slice -> run(slice, size));
+        FrameSize field = pairs.get(0).from().size().within(config.maxSide());
+        return batchSize(field).run(pairs, slice -> run(slice, field));
     }
 
-    private List<FlowField> run(List<ImagePair> pairs, ImageSize field) {
-        ImageSize size = model.card().input().fixedSize().orElse(field);
+    private List<FlowField> run(List<ImagePair> pairs, FrameSize field) {
+        ImageSize size = model.card().input().fixedSize().orElse(new ImageSize(field.height(), field.width()));
         List<RgbImage> from = pairs.stream().map(ImagePair::from).toList();
         List<RgbImage> to = pairs.stream().map(ImagePair::to).toList();
         List<Tensor> inputs =
                 List.of(images.of(from, size.height(), size.width()), images.of(to, size.height(), size.width()));
-        Tensor output = model.run(
-                inputs.get(0) + " and " + inputs.get(1),
-                graph -> graph.run(inputs).get(0));
+        Tensor output = TensorNetwork.outputs(model.network(), inputs).get(0);
         if (output.shape().length != 4
                 || output.length(0) != pairs.size()
                 || output.length(1) != 2
@@ -97,7 +96,7 @@ public final class NetworkFlow implements FlowEstimator {
     }
 
     /** The field of one pair without the padding, resampled where the model worked at another size. */
-    private static FlowField field(Tensor output, int pair, ImageSize size, ImageSize field) {
+    private static FlowField field(Tensor output, int pair, ImageSize size, FrameSize field) {
         int rows = output.length(2);
         int columns = output.length(3);
         float[] values = output.values();
@@ -116,28 +115,21 @@ public final class NetworkFlow implements FlowEstimator {
         return new FlowField(field.width(), field.height(), vectors);
     }
 
-    private ImageSize fieldSize(int width, int height) {
-        FrameSize size = new FrameSize(width, height).within(config.maxSide());
-        return new ImageSize(size.height(), size.width());
-    }
-
     @Override
     public int batch(int width, int height) {
-        return batchSize(width, height).size();
+        return batchSize(new FrameSize(width, height).within(config.maxSide())).size();
     }
 
-    /** The same for all images, since those of a video have one size. */
-    private BatchSize batchSize(int width, int height) {
-        if (batch.isEmpty()) {
-            ImageSize size = fieldSize(width, height);
-            long pixels = (long) size.width() * size.height();
+    /** The same for all fields, since those of a video have one size. */
+    private BatchSize batchSize(FrameSize field) {
+        if (batch == null) {
+            long pixels = (long) field.width() * field.height();
             long cells = pixels / (CELL * CELL);
             // The volume and its three halvings, each a quarter of the one before.
             long volume = cells * cells * Float.BYTES * 4 / 3;
-            int most = model.card().input().fixedSize().isPresent() ? 1 : LARGEST_BATCH;
-            batch = Optional.of(new BatchSize("pairs", model.fitting(BYTES_PER_PIXEL * pixels + volume, 1, most)));
+            batch = model.batch("pairs", BYTES_PER_PIXEL * pixels + volume, 1, LARGEST_BATCH);
         }
-        return batch.get();
+        return batch;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ShippedModel;
 import java.util.List;
@@ -40,8 +41,7 @@ public final class FusionNetwork {
                 .map(cue -> fitted(cue, width, height, across, down))
                 .toArray(float[][]::new));
         Tensor input = new Tensor(new long[] {1, cues.size(), down, across}, planes);
-        Tensor objects =
-                network.run(input.toString(), graph -> graph.run(List.of(input)).get(0));
+        Tensor objects = TensorNetwork.outputs(network, List.of(input)).get(0);
         return fitted(objects.values(), across, down, width, height);
     }
 

@@ -8,6 +8,7 @@ import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ShippedModel;
 import java.util.List;
@@ -32,10 +33,6 @@ public final class ObjectnessNetwork {
 
     private final Network<Graph> network;
 
-    /** The outputs of the graph in their order, each (frames, patches, numbers). */
-    private record Outputs(
-            int rows, int columns, float[] tokens, float[] objectness, float[] offsets, float[] descriptors) {}
-
     /**
      * What the network predicts for each place of a grid.
      *
@@ -57,29 +54,31 @@ public final class ObjectnessNetwork {
 
     /** The prediction for a frame, on a grid of so many places. */
     public Prediction process(RgbImage frame, int rows, int columns) {
-        Outputs patches = run(frame);
+        int down = patches(frame.height(), frame);
+        int across = patches(frame.width(), frame);
+        List<Tensor> outputs = run(List.of(frame), down, across);
+        float[] offsets = outputs.get(2).values();
         float[] embeddings = new float[EMBEDDING * rows * columns];
         // Those of the nearest patch: what lies between two embeddings is none.
         for (int i = 0; i < rows * columns; i++) {
-            int row = (2 * (i / columns) + 1) * patches.rows() / (2 * rows);
-            int column = (2 * (i % columns) + 1) * patches.columns() / (2 * columns);
-            int patch = row * patches.columns() + column;
-            System.arraycopy(patches.offsets(), EMBEDDING * patch, embeddings, EMBEDDING * i, EMBEDDING);
+            int row = (2 * (i / columns) + 1) * down / (2 * rows);
+            int column = (2 * (i % columns) + 1) * across / (2 * columns);
+            System.arraycopy(offsets, EMBEDDING * (row * across + column), embeddings, EMBEDDING * i, EMBEDDING);
             embeddings[EMBEDDING * i] += row;
             embeddings[EMBEDDING * i + 1] += column;
         }
-        return new Prediction(
-                PlaneFilter.resize(patches.objectness(), patches.columns(), patches.rows(), 1, columns, rows),
-                embeddings);
+        return new Prediction(PlaneFilter.resize(outputs.get(1).values(), across, down, 1, columns, rows), embeddings);
     }
 
     public PatchDescriptors descriptors(RgbImage frame) {
-        Outputs patches = run(frame);
-        byte[] values = new byte[patches.descriptors().length];
+        int rows = patches(frame.height(), frame);
+        int columns = patches(frame.width(), frame);
+        float[] descriptors = run(List.of(frame), rows, columns).get(3).values();
+        byte[] values = new byte[descriptors.length];
         for (int i = 0; i < values.length; i++) {
-            values[i] = (byte) Math.max(0, Math.min(255, Math.round(128 + LEVELS * patches.descriptors()[i])));
+            values[i] = (byte) Math.max(0, Math.min(255, Math.round(128 + LEVELS * descriptors[i])));
         }
-        return new PatchDescriptors(patches.rows(), patches.columns(), values);
+        return new PatchDescriptors(rows, columns, values);
     }
 
     private static int patches(int side, RgbImage frame) {
@@ -88,34 +87,22 @@ public final class ObjectnessNetwork {
 
     /** The backbone's tokens (images, patches, numbers) of images that are divided into so many patches. */
     public Tensor tokens(List<RgbImage> images, int rows, int columns) {
-        return new Tensor(
-                new long[] {images.size(), (long) rows * columns, CARD.dimension()},
-                run(images, rows, columns).tokens());
+        long[] shape = {images.size(), (long) rows * columns, CARD.dimension()};
+        return new Tensor(shape, run(images, rows, columns).get(0).values());
     }
 
     public Network<Graph> network() {
         return network;
     }
 
-    private Outputs run(RgbImage frame) {
-        return run(List.of(frame), patches(frame.height(), frame), patches(frame.width(), frame));
-    }
-
-    private Outputs run(List<RgbImage> frames, int rows, int columns) {
+    /** Tokens, objectness, offsets and descriptors, each (frames, patches, numbers). */
+    private List<Tensor> run(List<RgbImage> frames, int rows, int columns) {
         NativeLibraries.load();
         int width = CARD.patch() * columns;
         int height = CARD.patch() * rows;
         // By area also where the frame is enlarged, as in training; ImageTensor would interpolate.
         List<RgbImage> scaled =
                 frames.stream().map(frame -> frame.resized(width, height)).toList();
-        Tensor image = new ImageTensor(CARD.input()).of(scaled, height, width);
-        List<Tensor> outputs = network.run(image.toString(), graph -> graph.run(List.of(image)));
-        return new Outputs(
-                rows,
-                columns,
-                outputs.get(0).values(),
-                outputs.get(1).values(),
-                outputs.get(2).values(),
-                outputs.get(3).values());
+        return TensorNetwork.outputs(network, List.of(new ImageTensor(CARD.input()).of(scaled, height, width)));
     }
 }

@@ -2,12 +2,7 @@ package io.flowcut.activities.models.objectness;
 
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.encoder.ObjectCrop;
-import io.flowcut.activities.models.layers.Tensor;
-import io.flowcut.activities.models.runtime.Graph;
-import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.models.runtime.Network;
-import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.video.ModelUse;
@@ -19,12 +14,13 @@ import java.util.List;
  */
 public final class ShippedEncoder implements Encoder {
 
-    private static final ModelCard CARD = ShippedModel.OBJECTNESS.card();
+    private static final int PATCHES =
+            ObjectCrop.SIDE / ShippedModel.OBJECTNESS.card().patch();
 
-    private final Network<Graph> network;
+    private final ObjectnessNetwork network;
 
     public ShippedEncoder(ModelRuntime runtime) {
-        network = runtime.network(ShippedModel.OBJECTNESS);
+        network = new ObjectnessNetwork(runtime);
     }
 
     @Override
@@ -45,12 +41,9 @@ public final class ShippedEncoder implements Encoder {
     }
 
     private Embedding embed(ObjectCrop crop) {
-        Tensor image = new ImageTensor(CARD.input()).of(List.of(crop.faded()), ObjectCrop.SIDE, ObjectCrop.SIDE);
-        float[] tokens = network.run(image.toString(), graph -> graph.run(List.of(image)))
-                .get(0)
-                .values();
-        float[] weights = crop.coverage(ObjectCrop.SIDE / CARD.patch());
-        float[] sum = new float[CARD.dimension()];
+        float[] tokens = network.tokens(List.of(crop.faded()), PATCHES, PATCHES).values();
+        float[] weights = crop.coverage(PATCHES);
+        float[] sum = new float[tokens.length / weights.length];
         for (int i = 0; i < tokens.length; i++) {
             sum[i % sum.length] += weights[i / sum.length] * tokens[i];
         }

@@ -24,24 +24,22 @@ public record Model<N extends AutoCloseable>(ModelFolder folder, Lease<Network<N
     /**
      * How many items to run at a time.
      *
-     * @param bytesPerItem memory that one item needs
+     * @param what names the items in the log
      * @param onCpu items on the CPU, where more at a time gain nothing unless the network takes one for each thread
      * @param most items at most, on a GPU with memory for more
      */
-    public int fitting(long bytesPerItem, int onCpu, int most) {
-        if (network().device().isGpu()) {
-            return network().gpuBatch("items", bytesPerItem, most).size();
+    public BatchSize batch(String what, long bytesPerItem, int onCpu, int most) {
+        if (card().input().fixedSize().isPresent()) {
+            return new BatchSize(what, 1);
         }
-        return folder.engine() == ModelFolder.Engine.WEIGHTS ? Math.max(onCpu, threads) : onCpu;
+        if (network().device().isGpu()) {
+            return network().gpuBatch(what, bytesPerItem, most);
+        }
+        return new BatchSize(what, folder.engine() == ModelFolder.Engine.WEIGHTS ? Math.max(onCpu, threads) : onCpu);
     }
 
     public Network<N> network() {
         return lease.model();
-    }
-
-    /** Whether the engine computes attention without holding all of it. */
-    public boolean fusesAttention() {
-        return folder.engine() != ModelFolder.Engine.ONNX_RUNTIME;
     }
 
     /** As {@link Network#run}. */

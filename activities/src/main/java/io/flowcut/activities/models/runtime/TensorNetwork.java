@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.runtime;
 
+import com.google.common.base.Joiner;
 import io.flowcut.activities.models.layers.Tensor;
 import java.util.List;
 
@@ -7,6 +8,11 @@ import java.util.List;
 public interface TensorNetwork extends AutoCloseable {
     /** The outputs for these inputs, both in the network's order and with the batch as their first axis. */
     List<Tensor> run(List<Tensor> inputs);
+
+    /** Runs one of a {@link ModelRuntime}. A failure names the shapes of the inputs. */
+    static List<Tensor> outputs(Network<? extends TensorNetwork> network, List<Tensor> inputs) {
+        return network.run(Joiner.on(" and ").join(inputs), loaded -> loaded.run(inputs));
+    }
 
     @Override
     void close();

@@ -3,8 +3,9 @@ package io.flowcut.activities.models.sam2;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Attention;
-import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
@@ -14,11 +15,16 @@ import java.util.Optional;
  * A block of Hiera: attention within windows or over the whole image, then two layers for each token. The first block of a
  * stage may halve height and width, by pooling what asks.
  */
-final class HieraBlock extends Layer {
+final class HieraBlock extends ConfiguredLayer {
     /** Tokens that go through the two layers at once; the wide numbers between them would fill memory. */
     private static final long TOGETHER = 8192;
 
-    private final Form form;
+    private final int out;
+    private final int heads;
+    private final boolean halves;
+    /** Height and width of a window; 0 for the whole image. */
+    private final int windowSide;
+
     private final LayerNormalization before;
     private final Dense asked;
     private final Dense mixed;
@@ -28,23 +34,25 @@ final class HieraBlock extends Layer {
     private final Dense narrowing;
 
     /**
-     * @param in channels that come in
-     * @param out channels that go out
-     * @param window height and width of a window; 0 for the whole image
-     * @param halves whether height and width are halved
+     * @param number counts the blocks of all stages
+     * @param first whether it is the first block of a later stage, which has the input and the windows of the stage before
      */
-    record Form(int in, int out, int heads, int window, boolean halves) {}
-
-    HieraBlock(Form form, double widening, double epsilon) {
-        this.form = form;
-        int out = form.out;
-        int hidden = (int) (out * widening);
-        before = part("layer_norm1", new LayerNormalization(form.in, epsilon));
-        asked = part("attn.qkv", new Dense(form.in, 3 * out));
+    HieraBlock(JsonNode config, int number, int stage, boolean first) {
+        super(config);
+        int inputStage = first ? stage - 1 : stage;
+        int in = size("embed_dim_per_stage/" + inputStage);
+        out = size("embed_dim_per_stage/" + stage);
+        heads = size("num_attention_heads_per_stage/" + stage);
+        halves = first && stage <= size("num_query_pool_stages");
+        windowSide = lists("global_attention_blocks", number) ? 0 : size("window_size_per_stage/" + inputStage);
+        int hidden = (int) (out * config.path("mlp_ratio").asDouble());
+        double epsilon = config.path("layer_norm_eps").asDouble();
+        before = part("layer_norm1", new LayerNormalization(in, epsilon));
+        asked = part("attn.qkv", new Dense(in, 3 * out));
         mixed = part("attn.proj", new Dense(out, out));
-        shortcut = form.in == out ? Optional.empty() : Optional.of(part("proj", new Dense(form.in, out)));
+        shortcut = in == out ? Optional.empty() : Optional.of(part("proj", new Dense(in, out)));
         between = part("layer_norm2", new LayerNormalization(out, epsilon));
-        this.widening = part("mlp.proj_in", new Dense(out, hidden));
+        widening = part("mlp.proj_in", new Dense(out, hidden));
         narrowing = part("mlp.proj_out", new Dense(hidden, out));
     }
 
@@ -53,14 +61,12 @@ final class HieraBlock extends Layer {
         NDArray normal = before.apply(pass, tokens);
         NDArray kept = shortcut.map(map -> pool(map.applyToMany(pass, normal))).orElse(tokens);
         NDArray x = kept.add(pass.apart(normal, this::attend));
-        Shape shape = x.getShape();
-        NDArray rows = x.reshape(-1, form.out);
-        long count = rows.getShape().get(0);
-        for (long i = 0; i < count; i += TOGETHER) {
-            NDArray some = rows.get(i + ":" + Math.min(count, i + TOGETHER));
+        NDArray rows = x.reshape(-1, out);
+        for (long i = 0; i < rows.size(0); i += TOGETHER) {
+            NDArray some = rows.get(i + ":" + Math.min(rows.size(0), i + TOGETHER));
             some.addi(pass.apart(some, this::feedForward));
         }
-        return rows.reshape(shape);
+        return rows.reshape(x.getShape());
     }
 
     private NDArray feedForward(Pass pass, NDArray x) {
@@ -68,63 +74,56 @@ final class HieraBlock extends Layer {
     }
 
     private NDArray attend(Pass pass, NDArray x) {
-        long height = x.getShape().get(0);
-        long width = x.getShape().get(1);
-        long window = form.window == 0 ? Math.max(height, width) : form.window;
-        int out = form.out;
+        long height = x.size(0);
+        long width = x.size(1);
+        long window = windowSide == 0 ? Math.max(height, width) : windowSide;
         NDArray all = asked.applyToMany(pass, pad(x, window));
         NDArray queries = pool(all.get(":, :, :" + out));
-        long asking = form.halves ? window / 2 : window;
+        long asking = halves ? window / 2 : window;
         NDArray seen = Attention.attend(
                 pass,
                 windows(queries, asking),
                 windows(all.get(":, :, " + out + ":" + 2 * out), window),
                 windows(all.get(":, :, " + 2 * out + ":"), window));
         NDArray image = image(seen, queries.getShape(), asking);
-        NDArray real = form.halves ? cut(image, height / 2, width / 2) : cut(image, height, width);
-        return mixed.applyToMany(pass, real);
+        return mixed.applyToMany(pass, halves ? cut(image, height / 2, width / 2) : cut(image, height, width));
     }
 
     /** Zeros below and to the right, up to whole windows. */
     private static NDArray pad(NDArray x, long window) {
-        long below = Math.floorMod(-x.getShape().get(0), window);
-        long right = Math.floorMod(-x.getShape().get(1), window);
+        long below = Math.floorMod(-x.size(0), window);
+        long right = Math.floorMod(-x.size(1), window);
         return below + right == 0 ? x : x.pad(new Shape(0, 0, 0, right, 0, below), 0);
     }
 
     private static NDArray cut(NDArray x, long height, long width) {
-        return x.getShape().get(0) == height && x.getShape().get(1) == width
+        return x.size(0) == height && x.size(1) == width
                 ? x
                 : x.get(":" + height + ", :" + width).duplicate();
     }
 
     /** The largest of four, where the block halves height and width. */
     private NDArray pool(NDArray x) {
-        if (!form.halves) {
+        if (!halves) {
             return x;
         }
-        Shape shape = x.getShape();
-        NDArray rows = x.reshape(shape.get(0) / 2, 2, shape.get(1), shape.get(2));
-        NDArray half =
-                rows.get(":, 0").maximum(rows.get(":, 1")).reshape(shape.get(0) / 2, shape.get(1) / 2, 2, shape.get(2));
+        NDArray rows = x.reshape(x.size(0) / 2, 2, x.size(1), x.size(2));
+        NDArray half = rows.get(":, 0").maximum(rows.get(":, 1")).reshape(x.size(0) / 2, x.size(1) / 2, 2, x.size(2));
         return half.get(":, :, 0").maximum(half.get(":, :, 1"));
     }
 
     /** (H, W, C) to (windows, heads, window * window, C / heads). */
     private NDArray windows(NDArray x, long window) {
-        long down = x.getShape().get(0) / window;
-        long across = x.getShape().get(1) / window;
-        long channels = form.out / form.heads;
-        return x.reshape(down, window, across, window, form.heads, channels)
+        long down = x.size(0) / window;
+        long across = x.size(1) / window;
+        return x.reshape(down, window, across, window, heads, out / heads)
                 .transpose(0, 2, 4, 1, 3, 5)
-                .reshape(down * across, form.heads, window * window, channels);
+                .reshape(down * across, heads, window * window, out / heads);
     }
 
     /** Back to (H, W, C). */
     private NDArray image(NDArray windows, Shape shape, long window) {
-        long down = shape.get(0) / window;
-        long across = shape.get(1) / window;
-        return windows.reshape(down, across, form.heads, window, window, form.out / form.heads)
+        return windows.reshape(shape.get(0) / window, shape.get(1) / window, heads, window, window, out / heads)
                 .transpose(0, 3, 1, 4, 2, 5)
                 .reshape(shape);
     }

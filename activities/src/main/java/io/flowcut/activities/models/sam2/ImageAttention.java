@@ -1,10 +1,10 @@
 package io.flowcut.activities.models.sam2;
 
 import ai.djl.ndarray.NDArray;
-import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Parameter;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.EngineArrays;
-import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 
 /**
@@ -12,27 +12,23 @@ import io.flowcut.activities.models.layers.Pass;
  * all applied on the side of the prompt, which is the same by the rules of products and a fraction of the work: the image
  * itself is never mapped.
  */
-final class ImageAttention extends Layer {
+final class ImageAttention extends ConfiguredLayer {
+    private final int width = size("hidden_size");
+    private final int heads = size("num_attention_heads");
+    /** Channels of all heads together. */
+    private final int inner = width / size("attention_downsample_rate");
 
-    private final Projection queries;
-    private final Projection keys;
-    private final Projection values;
-    private final Projection output;
-    private final int width;
-    private final int heads;
-    private final int each;
+    private final int each = inner / heads;
+    private final double factor = 1 / Math.sqrt(each);
+    private final Projection queries = projection("q_proj", width, inner);
+    private final Projection keys = projection("k_proj", width, inner);
+    private final Projection values = projection("v_proj", width, inner);
+    private final Projection output = projection("o_proj", inner, width);
 
     private record Projection(Parameter weight, Parameter bias) {}
 
-    /** @param inner channels of all heads together */
-    ImageAttention(int width, int inner, int heads) {
-        this.width = width;
-        this.heads = heads;
-        each = inner / heads;
-        queries = projection("q_proj", width, inner);
-        keys = projection("k_proj", width, inner);
-        values = projection("v_proj", width, inner);
-        output = projection("o_proj", inner, width);
+    ImageAttention(JsonNode config) {
+        super(config);
     }
 
     private Projection projection(String name, int in, int out) {
@@ -66,21 +62,15 @@ final class ImageAttention extends Layer {
      */
     NDArray spread(Pass pass, NDArray tokens, NDArray plain, NDArray placed) {
         NDArray offered = heads(pass, tokens, keys);
-        NDArray always = EngineArrays.scale(offered.matMul(shift(pass, queries).swapAxes(1, 2)), factor());
-        NDArray shares = compare(offered.matMul(split(pass, queries)), placed)
-                .add(always)
-                .softmax(2);
+        NDArray always = EngineArrays.scale(offered.matMul(shift(pass, queries).swapAxes(1, 2)), factor);
+        NDArray compared = compare(offered.matMul(split(pass, queries)), placed);
+        NDArray shares = compared.add(always).softmax(2);
         NDArray given = heads(pass, plain, values).matMul(outward(pass));
-        Shape shape = shares.getShape();
-        long rows = shape.get(1) * shape.get(2);
-        return shares.reshape(shape.get(0), rows, shape.get(3))
+        long rows = shares.size(1) * shares.size(2);
+        return shares.reshape(shares.size(0), rows, shares.size(3))
                 .swapAxes(1, 2)
-                .matMul(given.reshape(shape.get(0), rows, width))
+                .matMul(given.reshape(shares.size(0), rows, width))
                 .add(pass.exact(output.bias));
-    }
-
-    private double factor() {
-        return 1 / Math.sqrt(each);
     }
 
     /** (heads, C / heads, width): what each head does. */
@@ -104,19 +94,13 @@ final class ImageAttention extends Layer {
 
     /** (N, heads, T, C) and (N or 1, P, C) to (N, heads, T, P). */
     private NDArray compare(NDArray tokens, NDArray image) {
-        Shape shape = tokens.getShape();
-        long images = image.getShape().get(0);
-        return EngineArrays.scale(tokens, factor())
-                .reshape(images, -1, width)
-                .matMul(image.swapAxes(1, 2))
-                .reshape(shape.get(0), shape.get(1), shape.get(2), -1);
+        NDArray rows = EngineArrays.scale(tokens, factor).reshape(image.size(0), -1, width);
+        return rows.matMul(image.swapAxes(1, 2)).reshape(tokens.size(0), tokens.size(1), tokens.size(2), -1);
     }
 
     /** (N, heads, T, P) and (N or 1, P, C) to (N, heads, T, C). */
     private NDArray meet(NDArray shares, NDArray image) {
-        Shape shape = shares.getShape();
-        return shares.reshape(image.getShape().get(0), -1, shape.get(3))
-                .matMul(image)
-                .reshape(shape.get(0), shape.get(1), shape.get(2), width);
+        NDArray rows = shares.reshape(image.size(0), -1, shares.size(3));
+        return rows.matMul(image).reshape(shares.size(0), shares.size(1), shares.size(2), width);
     }
 }

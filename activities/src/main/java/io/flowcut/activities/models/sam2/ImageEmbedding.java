@@ -18,7 +18,7 @@ public record ImageEmbedding(Tensor coarse, Tensor middle, Tensor fine) {
     record Features(NDArray coarse, NDArray middle, NDArray fine) {
         /** Height and width of the coarse image. */
         int side() {
-            return (int) Math.round(Math.sqrt((double) coarse.getShape().get(0)));
+            return (int) Math.round(Math.sqrt((double) coarse.size(0)));
         }
 
         Features withCoarse(NDArray other) {

@@ -7,37 +7,45 @@ import ai.djl.nn.Activation;
 import ai.djl.nn.Parameter;
 import ai.djl.nn.core.Linear;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.sam2.ImageEmbedding.Features;
 import io.flowcut.activities.models.sam2.TwoWayTransformer.Both;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Draws masks from an image and prompts (Kirillov et al. 2023), with the finer levels of the image (Ravi et al., SAM 2:
  * Segment Anything in Images and Videos, 2024).
  */
-final class MaskDecoder extends Layer {
+final class MaskDecoder extends ConfiguredLayer {
     private static final double EPSILON = 1e-6;
     /** Before the tokens of the masks come those of the object and of the scores. */
     private static final int BEFORE_MASKS = 2;
 
-    private final Parameter object;
-    private final Parameter score;
-    private final Parameter masks;
-    private final TwoWayTransformer transformer;
-    private final Pointwise middle;
-    private final Pointwise fine;
-    private final Parameter toMiddle;
-    private final Parameter toMiddleShift;
-    private final LayerNormalization normal;
-    private final Parameter toFine;
-    private final Parameter toFineShift;
-    private final List<Perceptron> hypernetworks = new ArrayList<>();
-    private final Perceptron scores;
-    private final Perceptron objectScore;
+    private final int width = size("hidden_size");
+    private final int count = 1 + size("num_multimask_outputs");
+    private final Parameter object = pretrained("obj_score_token.weight", 1, width);
+    private final Parameter score = pretrained("iou_token.weight", 1, width);
+    private final Parameter masks = pretrained("mask_tokens.weight", count, width);
+    private final TwoWayTransformer transformer = part("transformer", new TwoWayTransformer(config));
+
+    /** What it takes from the middle level of an image. */
+    final Pointwise middle = part("conv_s1", new Pointwise(width, width / 4));
+
+    /** What it takes from the finest level. */
+    final Pointwise fine = part("conv_s0", new Pointwise(width, width / 8));
+
+    private final Parameter toMiddle = pretrained("upscale_conv1.weight", width, width / 4, 2, 2);
+    private final Parameter toMiddleShift = pretrained("upscale_conv1.bias", width / 4);
+    private final LayerNormalization normal = part("upscale_layer_norm", new LayerNormalization(width / 4, EPSILON));
+    private final Parameter toFine = pretrained("upscale_conv2.weight", width / 4, width / 8, 2, 2);
+    private final Parameter toFineShift = pretrained("upscale_conv2.bias", width / 8);
+    private final List<Perceptron> hypernetworks =
+            parts("output_hypernetworks_mlps.", count, i -> new Perceptron(width, width, width / 8, 3));
+    private final Perceptron scores = part(
+            "iou_prediction_head", new Perceptron(width, size("iou_head_hidden_dim"), count, size("iou_head_depth")));
+    private final Perceptron objectScore = part("pred_obj_score_head", new Perceptron(width, width, 1, 3));
 
     /**
      * @param masks (N, masks, pixels) in the order of {@link Quarters}
@@ -49,36 +57,7 @@ final class MaskDecoder extends Layer {
 
     /** @param config the part of config.json that is about it */
     MaskDecoder(JsonNode config) {
-        int width = config.path("hidden_size").asInt();
-        int count = 1 + config.path("num_multimask_outputs").asInt();
-        object = pretrained("obj_score_token.weight", 1, width);
-        score = pretrained("iou_token.weight", 1, width);
-        masks = pretrained("mask_tokens.weight", count, width);
-        transformer = part("transformer", new TwoWayTransformer(config));
-        middle = part("conv_s1", new Pointwise(width, width / 4));
-        fine = part("conv_s0", new Pointwise(width, width / 8));
-        toMiddle = pretrained("upscale_conv1.weight", width, width / 4, 2, 2);
-        toMiddleShift = pretrained("upscale_conv1.bias", width / 4);
-        normal = part("upscale_layer_norm", new LayerNormalization(width / 4, EPSILON));
-        toFine = pretrained("upscale_conv2.weight", width / 4, width / 8, 2, 2);
-        toFineShift = pretrained("upscale_conv2.bias", width / 8);
-        for (int i = 0; i < count; i++) {
-            hypernetworks.add(part("output_hypernetworks_mlps." + i, new Perceptron(width, width, width / 8, 3)));
-        }
-        int hidden = config.path("iou_head_hidden_dim").asInt();
-        int depth = config.path("iou_head_depth").asInt();
-        scores = part("iou_prediction_head", new Perceptron(width, hidden, count, depth));
-        objectScore = part("pred_obj_score_head", new Perceptron(width, width, 1, 3));
-    }
-
-    /** What it takes from the middle level of an image. */
-    Pointwise middle() {
-        return middle;
-    }
-
-    /** What it takes from the finest level. */
-    Pointwise fine() {
-        return fine;
+        super(config);
     }
 
     /**
@@ -89,13 +68,10 @@ final class MaskDecoder extends Layer {
      */
     Drawn process(Pass pass, Features image, NDArray places, NDArray prompts, NDArray known, boolean single) {
         int first = single ? 0 : 1;
-        int end = single ? 1 : hypernetworks.size();
-        long count = prompts.getShape().get(0);
+        int end = single ? 1 : count;
         NDArray own = NDArrays.concat(new NDList(pass.exact(object), pass.exact(score), pass.exact(masks)));
-        long length = own.getShape().get(0);
-        NDArray tokens = own.expandDims(0)
-                .broadcast(count, length, own.getShape().get(1))
-                .concat(prompts, 1);
+        NDArray tokens =
+                own.expandDims(0).broadcast(prompts.size(0), own.size(0), width).concat(prompts, 1);
         Both both = transformer.process(pass, new Both(tokens, known.add(image.coarse())), places);
         NDList drawn = new NDList();
         for (int i = first; i < end; i++) {
@@ -123,12 +99,9 @@ final class MaskDecoder extends Layer {
     /** A transposed convolution that makes four pixels of one: (N, pixels, in) to (N, 4 * pixels, out). */
     private static NDArray unfold(Pass pass, NDArray pixels, Parameter weight, Parameter bias) {
         NDArray kernel = pass.weight(weight);
-        long in = kernel.getShape().get(0);
-        long out = kernel.getShape().get(1);
-        NDArray matrix = kernel.transpose(2, 3, 1, 0).reshape(4 * out, in);
+        long out = kernel.size(1);
+        NDArray matrix = kernel.transpose(2, 3, 1, 0).reshape(4 * out, kernel.size(0));
         NDArray shift = pass.weight(bias).tile(4);
-        return Linear.linear(pixels, matrix, shift)
-                .singletonOrThrow()
-                .reshape(pixels.getShape().get(0), -1, out);
+        return Linear.linear(pixels, matrix, shift).singletonOrThrow().reshape(pixels.size(0), -1, out);
     }
 }

@@ -5,30 +5,24 @@ import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Attention;
+import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.sam2.ImageEmbedding.Features;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Lets the tokens of an image look at what is remembered of an object, so that they show where it is (Ravi et al. 2024). */
-final class MemoryAttention extends Layer {
+final class MemoryAttention extends ConfiguredLayer {
     /** What the places of tokens count beside what they show. */
     private static final double PLACES = 0.1;
 
-    private final List<Block> blocks = new ArrayList<>();
-    private final LayerNormalization normal;
-    private final int width;
-
-    /**
-     * Tokens that are looked at: those of whole images first, then those without a place.
-     *
-     * @param keys the values, and when and where each was seen
-     */
-    record Remembered(NDArray keys, NDArray values, int images) {}
+    private final int width = size("memory_attention_hidden_size");
+    private final int hidden = size("memory_attention_feed_forward_hidden_size");
+    private final List<Block> blocks = parts("layers.", size("memory_attention_num_layers"), i -> new Block());
+    private final LayerNormalization last = part("layer_norm", new LayerNormalization(width));
 
     /** Turns each pair of channels by an angle. All first ones come out before all second ones, which changes no product of two. */
     private record Turn(NDArray cos, NDArray sin) {
@@ -47,11 +41,7 @@ final class MemoryAttention extends Layer {
 
     /** @param config the network's config.json */
     MemoryAttention(JsonNode config) {
-        width = config.path("memory_attention_hidden_size").asInt();
-        for (int i = 0; i < config.path("memory_attention_num_layers").asInt(); i++) {
-            blocks.add(part("layers." + i, new Block(width, config)));
-        }
-        normal = part("layer_norm", new LayerNormalization(width));
+        super(config);
     }
 
     /** Attention with one head, as all sizes of SAM 2 have it here. */
@@ -81,53 +71,41 @@ final class MemoryAttention extends Layer {
         }
     }
 
-    private static final class Block extends Layer {
-        private final LayerNormalization beforeOwn;
-        private final Head own;
-        private final LayerNormalization beforeOthers;
-        private final Head others;
-        private final LayerNormalization beforeWidening;
-        private final Dense widening;
-        private final Dense narrowing;
-
-        Block(int width, JsonNode config) {
-            int hidden =
-                    config.path("memory_attention_feed_forward_hidden_size").asInt();
-            beforeOwn = part("layer_norm1", new LayerNormalization(width));
-            own = part("self_attn", new Head(width, width));
-            beforeOthers = part("layer_norm2", new LayerNormalization(width));
-            int remembered = config.path("memory_encoder_output_channels").asInt();
-            others = part("cross_attn_image", new Head(width, remembered));
-            beforeWidening = part("layer_norm3", new LayerNormalization(width));
-            widening = part("linear1", new Dense(width, hidden));
-            narrowing = part("linear2", new Dense(hidden, width));
-        }
+    private final class Block extends Layer {
+        private final LayerNormalization beforeOwn = part("layer_norm1", new LayerNormalization(width));
+        private final Head own = part("self_attn", new Head(width, width));
+        private final LayerNormalization beforeOthers = part("layer_norm2", new LayerNormalization(width));
+        private final Head others = part("cross_attn_image", new Head(width, size("memory_encoder_output_channels")));
+        private final LayerNormalization beforeWidening = part("layer_norm3", new LayerNormalization(width));
+        private final Dense widening = part("linear1", new Dense(width, hidden));
+        private final Dense narrowing = part("linear2", new Dense(hidden, width));
 
         NDArray apply(Pass pass, NDArray tokens, Turn turn, Seen memory) {
             NDArray normal = beforeOwn.apply(pass, tokens);
             NDArray x = own.apply(pass, normal, turn, new Seen(normal, normal, turn))
                     .add(tokens);
             x = others.apply(pass, beforeOthers.apply(pass, x), turn, memory).add(x);
-            return narrowing
-                    .applyToMany(pass, Activation.relu(widening.applyToMany(pass, beforeWidening.apply(pass, x))))
-                    .add(x);
+            NDArray wide = Activation.relu(widening.applyToMany(pass, beforeWidening.apply(pass, x)));
+            return narrowing.applyToMany(pass, wide).add(x);
         }
     }
 
-    /** The coarse image, with the object marked in it. */
-    NDArray process(Pass pass, Features image, Remembered memory) {
+    /**
+     * The coarse image, with the object marked in it.
+     *
+     * @param values the tokens that are looked at: those of so many whole images first, then those without a place
+     * @param keys the values, and when and where each was seen
+     */
+    NDArray process(Pass pass, Features image, NDArray keys, NDArray values, int images) {
         NDArray angles = SineEncoding.turns(pass, image.side(), width);
-        NDArray placed = angles.tile(new long[] {memory.images(), 1});
-        long unplaced = memory.keys().getShape().get(0) - placed.getShape().get(0);
+        NDArray placed = angles.tile(new long[] {images, 1});
+        NDArray unplaced = pass.manager().zeros(new Shape(keys.size(0) - placed.size(0), width / 2));
         Turn turn = Turn.by(angles);
-        Seen seen = new Seen(
-                memory.keys(),
-                memory.values(),
-                Turn.by(placed.concat(pass.manager().zeros(new Shape(unplaced, width / 2)))));
+        Seen seen = new Seen(keys, values, Turn.by(placed.concat(unplaced)));
         NDArray x = image.coarse().add(EngineArrays.scale(SineEncoding.places(pass, image.side(), width), PLACES));
         for (Block block : blocks) {
             x = pass.apart(x, (part, tokens) -> block.apply(part, tokens, turn, seen));
         }
-        return normal.apply(pass, x);
+        return last.apply(pass, x);
     }
 }

@@ -10,13 +10,11 @@ import io.flowcut.activities.models.layers.Pass;
 final class Pointwise extends Layer {
     private final Parameter weight;
     private final Parameter bias;
-    private final int in;
     private final int out;
 
     Pointwise(int in, int out) {
         weight = pretrained("weight", out, in, 1, 1);
         bias = pretrained("bias", out);
-        this.in = in;
         this.out = out;
     }
 
@@ -32,6 +30,6 @@ final class Pointwise extends Layer {
     }
 
     private NDArray matrix(Pass pass) {
-        return pass.weight(weight).reshape(out, in);
+        return pass.weight(weight).reshape(out, -1);
     }
 }

@@ -3,27 +3,21 @@ package io.flowcut.activities.models.sam2;
 import ai.djl.ndarray.NDArray;
 import ai.djl.nn.Parameter;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.models.layers.Layer;
+import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.Pass;
 
 /** Makes tokens of points and boxes (Kirillov et al., Segment Anything, 2023). */
-final class PromptEncoder extends Layer {
-
-    private final PositionEncoding places;
-    private final Parameter kinds;
-    private final Parameter noPoint;
-    private final Parameter noMask;
-
-    private final int width;
+final class PromptEncoder extends ConfiguredLayer {
+    private final int width = size("hidden_size");
+    private final int known = size("num_point_embeddings");
+    private final PositionEncoding places = part("shared_embedding", new PositionEncoding(width));
+    private final Parameter kinds = pretrained("point_embed.weight", known, width);
+    private final Parameter noPoint = pretrained("not_a_point_embed.weight", 1, width);
+    private final Parameter noMask = pretrained("no_mask_embed.weight", 1, width);
 
     /** @param config the part of config.json that is about it */
     PromptEncoder(JsonNode config) {
-        width = config.path("hidden_size").asInt();
-        places = part("shared_embedding", new PositionEncoding(width));
-        kinds = pretrained(
-                "point_embed.weight", config.path("num_point_embeddings").asInt(), width);
-        noPoint = pretrained("not_a_point_embed.weight", 1, width);
-        noMask = pretrained("no_mask_embed.weight", 1, width);
+        super(config);
     }
 
     /**
@@ -37,7 +31,6 @@ final class PromptEncoder extends Layer {
             // As the network was trained: no point, and the end of the points.
             return end.concat(end).expandDims(0);
         }
-        int known = Math.toIntExact(kinds.getArray().getShape().get(0));
         float[] at = new float[2 * points];
         float[] labels = new float[known * points];
         for (int i = 0; i < points; i++) {

@@ -1,5 +1,9 @@
 package io.flowcut.activities.models.sam2;
 
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+
 /**
  * What may have been meant. Where that is open, the three proposals for one question are a whole, a part, and a part of the part, in no
  * fixed order.
@@ -10,8 +14,13 @@ package io.flowcut.activities.models.sam2;
  * @param pointer what the object is as a whole, for a {@link Memory}
  */
 public record Proposal(float[] logits, float score, float presence, float[] pointer) {
-    /** The same object with another outline. */
-    public Proposal with(float[] other) {
-        return new Proposal(other, score, presence, pointer);
+    /** The height and width of the logits. */
+    public int side() {
+        return (int) Math.round(Math.sqrt(logits.length));
+    }
+
+    /** At the size of the logits. */
+    public Rle mask() {
+        return Rle.encode(BinaryMask.where(side(), side(), new Box(0, 0, side(), side()), pixel -> logits[pixel] > 0));
     }
 }

@@ -49,13 +49,9 @@ public final class Sam implements AutoCloseable {
         this.manager = manager;
         this.passes = passes;
         network = Layer.load(manager, weights, () -> new SamNetwork(TransformersConfig.beside(weights)));
-        side = side(TransformersConfig.beside(weights));
-    }
-
-    private static int side(JsonNode config) {
-        // All sizes were trained at 1024. Tiny and small lose little at half of that, and the wider ones lose their
-        // lead.
-        return config.at("/vision_config/backbone_config/hidden_size").asInt() > SMALL_WIDTH ? 1024 : 512;
+        JsonNode width = TransformersConfig.beside(weights).at("/vision_config/backbone_config/hidden_size");
+        // All sizes were trained at 1024. Tiny and small lose little at half of that; the wider ones lose their lead.
+        side = width.asInt() > SMALL_WIDTH ? 1024 : 512;
     }
 
     /** The height and width of the images that suit this size of the network. */

@@ -31,21 +31,18 @@ final class SamTrial {
         }
         Tensor input = new ImageTensor(trial.model().card().input()).of(List.of(image), side, side);
         Prompt centre = Prompt.point(side / 2f, side / 2f);
-        double iou = trial.model().run("an image", sam -> sam.propose(sam.see(input), centre)).stream()
-                .map(proposal -> where(side / 4, i -> proposal.logits()[i] > 0))
-                .mapToDouble(mask -> Rle.encode(mask).iou(Rle.encode(disc(side / 4))))
-                .max()
-                .orElse(0);
+        Rle expected = Rle.encode(disc(side / 4));
+        double iou = 0;
+        for (Proposal proposal : trial.model().run("an image", sam -> sam.propose(sam.see(input), centre))) {
+            iou = Math.max(iou, proposal.mask().iou(expected));
+        }
         String text = String.format(Locale.ROOT, "an IoU of %.2f with a disc of which it is shown the centre", iou);
         return iou >= LEAST_IOU ? Finding.right(text) : Finding.wrong(text);
     }
 
     private static BinaryMask disc(int side) {
         double centre = (side - 1) / 2.0;
-        return where(side, i -> Math.hypot(i % side - centre, Math.floorDiv(i, side) - centre) < side / 5.0);
-    }
-
-    private static BinaryMask where(int side, IntPredicate inside) {
+        IntPredicate inside = i -> Math.hypot(i % side - centre, Math.floorDiv(i, side) - centre) < side / 5.0;
         return BinaryMask.where(side, side, new Box(0, 0, side, side), inside);
     }
 }

@@ -3,18 +3,19 @@ package io.flowcut.activities.models.sam2;
 import ai.djl.ndarray.NDArray;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Attention;
+import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Lets a prompt and the image learn of each other, in turns (Kirillov et al. 2023, appendix A). */
-final class TwoWayTransformer extends Layer {
-    private final List<Block> blocks = new ArrayList<>();
-    private final ImageAttention lastLook;
-    private final LayerNormalization last;
+final class TwoWayTransformer extends ConfiguredLayer {
+    private final int width = size("hidden_size");
+    private final List<Block> blocks = parts("layers.", size("num_hidden_layers"), i -> new Block());
+    private final ImageAttention lastLook = part("final_attn_token_to_image", new ImageAttention(config));
+    private final LayerNormalization last = part("layer_norm_final_attn", new LayerNormalization(width));
 
     /**
      * What the prompts and the image know.
@@ -26,85 +27,49 @@ final class TwoWayTransformer extends Layer {
 
     /** @param config the part of config.json that is about the decoder of masks */
     TwoWayTransformer(JsonNode config) {
-        int width = config.path("hidden_size").asInt();
-        int heads = config.path("num_attention_heads").asInt();
-        int inner = width / config.path("attention_downsample_rate").asInt();
-        int count = config.path("num_hidden_layers").asInt();
-        for (int i = 0; i < count; i++) {
-            Block block = new Block(width, inner, heads, config.path("mlp_dim").asInt(), i == 0);
-            blocks.add(part("layers." + i, block));
-        }
-        lastLook = part("final_attn_token_to_image", new ImageAttention(width, inner, heads));
-        last = part("layer_norm_final_attn", new LayerNormalization(width));
+        super(config);
     }
 
     /** The prompt's tokens look at each other, then at the image; then the image looks at them. */
-    private static final class Block extends Layer {
-        private final TokenAttention among;
-        private final LayerNormalization afterAmong;
-        private final ImageAttention look;
-        private final LayerNormalization afterLook;
-        private final Perceptron mlp;
-        private final LayerNormalization afterThought;
-        private final ImageAttention spread;
-        private final LayerNormalization afterSpread;
-        private final boolean first;
-
-        Block(int width, int inner, int heads, int hidden, boolean first) {
-            this.first = first;
-            among = part("self_attn", new TokenAttention(width, heads));
-            afterAmong = part("layer_norm1", new LayerNormalization(width));
-            look = part("cross_attn_token_to_image", new ImageAttention(width, inner, heads));
-            afterLook = part("layer_norm2", new LayerNormalization(width));
-            mlp = part("mlp", new Perceptron(width, hidden, width, 2));
-            afterThought = part("layer_norm3", new LayerNormalization(width));
-            spread = part("cross_attn_image_to_token", new ImageAttention(width, inner, heads));
-            afterSpread = part("layer_norm4", new LayerNormalization(width));
-        }
+    private final class Block extends Layer {
+        private final Dense queries = part("self_attn.q_proj", new Dense(width, width));
+        private final Dense keys = part("self_attn.k_proj", new Dense(width, width));
+        private final Dense values = part("self_attn.v_proj", new Dense(width, width));
+        private final Dense mixed = part("self_attn.o_proj", new Dense(width, width));
+        private final LayerNormalization afterAmong = part("layer_norm1", new LayerNormalization(width));
+        private final ImageAttention look = part("cross_attn_token_to_image", new ImageAttention(config));
+        private final LayerNormalization afterLook = part("layer_norm2", new LayerNormalization(width));
+        private final Perceptron mlp = part("mlp", new Perceptron(width, size("mlp_dim"), width, 2));
+        private final LayerNormalization afterThought = part("layer_norm3", new LayerNormalization(width));
+        private final ImageAttention spread = part("cross_attn_image_to_token", new ImageAttention(config));
+        private final LayerNormalization afterSpread = part("layer_norm4", new LayerNormalization(width));
 
         /** @param start the tokens as they were at first, which stand for their places */
-        Both apply(Pass pass, Both both, NDArray start, NDArray places) {
+        Both apply(Pass pass, Both both, NDArray start, NDArray places, boolean first) {
             NDArray x = both.tokens;
             // The first block has nothing but the start.
-            x = first ? among.apply(pass, x, x) : x.add(among.apply(pass, x.add(start), x));
-            x = afterAmong.apply(pass, x);
+            x = afterAmong.apply(pass, first ? among(pass, x, x) : x.add(among(pass, x.add(start), x)));
             NDArray placed = both.image.add(places);
             x = afterLook.apply(pass, x.add(look.look(pass, x.add(start), placed, both.image)));
             x = afterThought.apply(pass, x.add(mlp.apply(pass, x)));
             NDArray told = spread.spread(pass, x.add(start), x, placed);
             return new Both(x, afterSpread.apply(pass, told.addi(both.image)));
         }
-    }
 
-    /** Attention among the tokens of each prompt. */
-    private static final class TokenAttention extends Layer {
-        private final Dense queries;
-        private final Dense keys;
-        private final Dense values;
-        private final Dense mixed;
-        private final int heads;
-
-        TokenAttention(int width, int heads) {
-            this.heads = heads;
-            queries = part("q_proj", new Dense(width, width));
-            keys = part("k_proj", new Dense(width, width));
-            values = part("v_proj", new Dense(width, width));
-            mixed = part("o_proj", new Dense(width, width));
-        }
-
-        NDArray apply(Pass pass, NDArray placed, NDArray plain) {
-            return mixed.apply(
-                    pass,
-                    Attention.multiHead(
-                            heads, queries.apply(pass, placed), keys.apply(pass, placed), values.apply(pass, plain)));
+        /** Attention among the tokens of each prompt. */
+        private NDArray among(Pass pass, NDArray placed, NDArray plain) {
+            int heads = size("num_attention_heads");
+            NDArray mixture = Attention.multiHead(
+                    heads, queries.apply(pass, placed), keys.apply(pass, placed), values.apply(pass, plain));
+            return mixed.apply(pass, mixture);
         }
     }
 
     /** @param places (P, C), where each part of the image lies */
     Both process(Pass pass, Both start, NDArray places) {
         Both both = start;
-        for (Block block : blocks) {
-            both = block.apply(pass, both, start.tokens, places);
+        for (int i = 0; i < blocks.size(); i++) {
+            both = blocks.get(i).apply(pass, both, start.tokens, places, i == 0);
         }
         NDArray x = both.tokens;
         NDArray seen = lastLook.look(pass, x.add(start.tokens), both.image.add(places), both.image);

@@ -48,8 +48,8 @@ public final class Siglip implements AutoCloseable {
      * @param weights model.safetensors, with config.json and tokenizer.json beside it
      */
     public Siglip(Path weights, Placement placement) {
-        JsonNode config = TransformersConfig.beside(weights);
         this.weights = weights;
+        JsonNode config = TransformersConfig.beside(weights);
         vision = config.path("vision_config");
         text = config.path("text_config");
         engines = placement.engines();
@@ -58,16 +58,12 @@ public final class Siglip implements AutoCloseable {
 
     /** Height and width of its images, in pixels. */
     public int side() {
-        return vision.path("image_size").asInt(224);
+        return ImageTower.side(vision);
     }
 
     /** Patches along a side of an image. */
     public int grid() {
-        return side() / patch();
-    }
-
-    private int patch() {
-        return vision.path("patch_size").asInt(16);
+        return side() / ImageTower.patch(vision);
     }
 
     public double logitScale() {
@@ -76,21 +72,17 @@ public final class Siglip implements AutoCloseable {
 
     /** The embedding of each image, or of a part of it. The result for a batch does not depend on the other batches. */
     public List<List<float[]>> embedImages(List<Images> batches) {
-        return Pass.infer(
-                manager, pass -> new ImageTower(TowerConfig.of(vision), patch(), grid()).embed(pass, weights, batches));
+        return Pass.infer(manager, pass -> new ImageTower(vision).embed(pass, weights, batches));
     }
 
     /** The embedding of each phrase. A call reads the tokenizer, so give it many. */
     public List<float[]> embedPhrases(List<String> phrases) {
-        TowerConfig config = TowerConfig.of(text);
-        int length = text.path("max_position_embeddings").asInt(64);
+        TextTower tower = new TextTower(text);
         // It was trained on lower-case text.
         List<String> texts =
                 phrases.stream().map(phrase -> phrase.toLowerCase(Locale.ROOT)).toList();
-        List<long[]> tokens =
-                engines.tokenize(TokenizerExcerpt.of(weights.resolveSibling(TOKENIZER), texts), texts, length);
-        TextTower tower =
-                new TextTower(config, length, text.path("projection_size").asInt(config.width()));
+        byte[] tokenizer = TokenizerExcerpt.of(weights.resolveSibling(TOKENIZER), texts);
+        List<long[]> tokens = engines.tokenize(tokenizer, texts, tower.length);
         return Pass.infer(manager, pass -> tower.embed(pass, weights, tokens));
     }
 

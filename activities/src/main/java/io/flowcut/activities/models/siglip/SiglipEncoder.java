@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.siglip;
 
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.models.encoder.TextEncoder;
@@ -12,9 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Embeds objects and phrases with SigLIP 2. */
-public final class SiglipEncoder implements TextEncoder {
-
+/**
+ * Embeds objects and phrases with SigLIP 2.
+ *
+ * @param siglip closed with this
+ */
+public record SiglipEncoder(Model<Siglip> siglip) implements TextEncoder {
     /**
      * How much a patch outside the mask counts when patches are pooled. All patches still see each other in the transformer; pooling
      * within the mask keeps a rider from getting the name of the mount.
@@ -24,71 +28,56 @@ public final class SiglipEncoder implements TextEncoder {
     /** Phrases whose tokens are in memory together, 200 KB each. */
     private static final int PHRASES = 256;
 
-    private final Model<Siglip> model;
-
-    /** @param model closed with this */
-    public SiglipEncoder(Model<Siglip> model) {
-        this.model = model;
-    }
-
     @Override
     public String identity() {
-        return model.identity();
+        return siglip.identity();
     }
 
     @Override
     public ModelUse model() {
-        return model.use();
+        return siglip.use();
     }
 
     @Override
     public List<Embedding> embedEach(List<List<ObjectCrop>> objects) {
-        Function<Siglip, List<List<float[]>>> embed = siglip -> siglip.embedImages(
-                objects.stream().map(views -> images(views, siglip)).toList());
-        return model.run(objects.size() + " objects", embed).stream()
+        Function<Siglip, List<List<float[]>>> embed = network -> network.embedImages(
+                objects.stream().map(views -> images(views, network)).toList());
+        return siglip.run(objects.size() + " objects", embed).stream()
                 .map(vectors ->
                         Embedding.mean(vectors.stream().map(Embedding::of).toList()))
                 .toList();
     }
 
-    private Siglip.Images images(List<ObjectCrop> views, Siglip siglip) {
-        List<RgbImage> faded = views.stream().map(ObjectCrop::faded).toList();
-        return new Siglip.Images(
-                new ImageTensor(model.card().input()).of(faded, siglip.side(), siglip.side()),
-                patchWeights(views, siglip.grid()));
-    }
-
-    private static float[] patchWeights(List<ObjectCrop> views, int grid) {
-        int patches = grid * grid;
-        float[] weights = new float[views.size() * patches];
-        for (int view = 0; view < views.size(); view++) {
-            float[] covered = views.get(view).coverage(grid);
-            for (int i = 0; i < patches; i++) {
-                weights[view * patches + i] = covered[i] + OUTSIDE;
-            }
+    private Siglip.Images images(List<ObjectCrop> views, Siglip network) {
+        float[] weights = Floats.concat(
+                views.stream().map(view -> view.coverage(network.grid())).toArray(float[][]::new));
+        for (int i = 0; i < weights.length; i++) {
+            weights[i] += OUTSIDE;
         }
-        return weights;
+        List<RgbImage> faded = views.stream().map(ObjectCrop::faded).toList();
+        int side = network.side();
+        return new Siglip.Images(new ImageTensor(siglip.card().input()).of(faded, side, side), weights);
     }
 
     @Override
     public List<Embedding> embedPhrases(List<String> phrases) {
         List<Embedding> embeddings = new ArrayList<>();
         for (List<String> batch : Lists.partition(phrases, PHRASES)) {
-            List<String> prompts =
-                    batch.stream().map(phrase -> "a photo of a " + phrase + ".").toList();
-            model.run("phrases", siglip -> siglip.embedPhrases(prompts))
-                    .forEach(vector -> embeddings.add(Embedding.of(vector)));
+            List<String> prompts = Lists.transform(batch, phrase -> "a photo of a " + phrase + ".");
+            for (float[] vector : siglip.run("phrases", network -> network.embedPhrases(prompts))) {
+                embeddings.add(Embedding.of(vector));
+            }
         }
         return embeddings;
     }
 
     @Override
     public double logitScale() {
-        return model.run("nothing", Siglip::logitScale);
+        return siglip.run("nothing", Siglip::logitScale);
     }
 
     @Override
     public void close() {
-        model.close();
+        siglip.close();
     }
 }

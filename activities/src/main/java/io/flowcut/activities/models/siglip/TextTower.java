@@ -2,8 +2,8 @@ package io.flowcut.activities.models.siglip;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.nn.Parameter;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
-import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
@@ -14,30 +14,21 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * The text transformer. Its vocabulary is half of the model's file, and only the rows that the phrases use are read.
- */
-final class TextTower extends Layer {
-
+/** The text transformer. Its vocabulary is half of the model's file, and only the rows that the phrases use are read. */
+final class TextTower extends Tower {
     /** Phrases that go through a block together; each needs 4 MB. */
     private static final int BATCH = 8;
 
-    private final TowerConfig config;
-    private final int length;
-    private final Parameter positions;
-    private final LayerNormalization last;
-    private final Dense head;
+    /** Tokens of every phrase, with its padding. */
+    final int length = config.path("max_position_embeddings").asInt(64);
 
-    /**
-     * @param length tokens of every phrase, with its padding
-     * @param dimension numbers of an embedding
-     */
-    TextTower(TowerConfig config, int length, int dimension) {
-        this.config = config;
-        this.length = length;
-        positions = pretrained("text_model.embeddings.position_embedding.weight", length, config.width());
-        last = part("text_model.final_layer_norm", config.normalization());
-        head = part("text_model.head", new Dense(config.width(), dimension));
+    private final Parameter positions = pretrained("text_model.embeddings.position_embedding.weight", length, width);
+    private final LayerNormalization last = part("text_model.final_layer_norm", normalization());
+    private final Dense head = part(
+            "text_model.head", new Dense(width, config.path("projection_size").asInt(width)));
+
+    TextTower(JsonNode config) {
+        super(config);
     }
 
     /**
@@ -53,16 +44,13 @@ final class TextTower extends Layer {
         for (List<long[]> batch : Lists.partition(phrases, BATCH)) {
             long[] ids = batch.stream().flatMapToLong(Arrays::stream).toArray();
             Tensor rows = WeightsFile.rows(weights, "text_model.embeddings.token_embedding.weight", ids);
-            batches.add(pass.constant(rows).reshape(-1, length, config.width()).addi(pass.exact(positions)));
+            batches.add(pass.constant(rows).reshape(-1, length, width).addi(pass.exact(positions)));
         }
-        EncoderBlock.applyAll(pass, config, weights, "text_model", batches);
+        encode(pass, weights, "text_model", batches);
         List<float[]> embeddings = new ArrayList<>();
         for (NDArray tokens : batches) {
             // The last token stands for the phrase, even though it is padding.
-            NDArray pooled = head.apply(pass, last.apply(pass, tokens.get(":, -1")));
-            for (int i = 0; i < pooled.getShape().get(0); i++) {
-                embeddings.add(pooled.get(i).toFloatArray());
-            }
+            embeddings.addAll(vectors(head.apply(pass, last.apply(pass, tokens.get(":, -1")))));
         }
         return embeddings;
     }

@@ -18,18 +18,9 @@ import java.util.List;
  * The part of a tokenizer.json that some texts need. SigLIP 2's whole tokenizer takes 600 MB of memory, and byte-pair encoding only ever
  * forms tokens that occur in its text, so the others and their merges can be left out without changing an id.
  */
-final class TokenizerExcerpt {
-
+record TokenizerExcerpt(JsonParser in, String text) {
     /** What the tokenizer turns a space into. */
     private static final char SPACE = '\u2581';
-
-    private final JsonParser in;
-    private final String text;
-
-    private TokenizerExcerpt(JsonParser in, List<String> texts) {
-        this.in = in;
-        text = String.join("\n", texts).replace(' ', SPACE);
-    }
 
     /**
      * A tokenizer.json that gives these texts the same ids as the file does.
@@ -43,7 +34,8 @@ final class TokenizerExcerpt {
                 .build();
         try (JsonParser in = json.createParser(file.toFile())) {
             in.nextToken();
-            return Json.COMPACT.writeValueAsBytes(new TokenizerExcerpt(in, texts).object());
+            String text = String.join("\n", texts).replace(' ', SPACE);
+            return Json.COMPACT.writeValueAsBytes(new TokenizerExcerpt(in, text).object());
         } catch (IOException e) {
             throw missingModel(file, "not a tokenizer: " + e.getMessage(), e);
         }
@@ -83,10 +75,8 @@ final class TokenizerExcerpt {
         ArrayNode kept = Json.COMPACT.createArrayNode();
         while (in.nextToken() != JsonToken.END_ARRAY) {
             JsonNode merge = Json.COMPACT.readTree(in);
-            if (text.contains(
-                    merge.isArray()
-                            ? merge.path(0).asText() + merge.path(1).asText()
-                            : merge.asText().replace(" ", ""))) {
+            String pair = merge.path(0).asText() + merge.path(1).asText();
+            if (text.contains(merge.isArray() ? pair : merge.asText().replace(" ", ""))) {
                 kept.add(merge);
             }
         }

@@ -5,12 +5,9 @@ import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.architecture.Normalisation;
 import io.flowcut.activities.models.architecture.Texture;
-import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.TensorNetwork;
-import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.objects.Embedding;
-import io.flowcut.workflows.config.FeaturesConfig;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -33,25 +30,7 @@ public final class FeaturesTrial {
     private static final int WIDTH = 854;
     private static final int HEIGHT = 480;
 
-    private final Model<TensorNetwork> model;
-    private final FeaturesConfig config;
-    private final RgbImage frame = new Texture(WIDTH, HEIGHT).part(0, 0, WIDTH, HEIGHT, false);
-
-    private FeaturesTrial(Model<TensorNetwork> model, FeaturesConfig config) {
-        this.model = model;
-        this.config = config;
-    }
-
-    /** Tries a network at {@code features.size}, or at the only size that it takes. */
-    public static Finding run(Architecture.Trial<TensorNetwork> trial) {
-        ModelCard card = trial.model().card();
-        String size = card.input()
-                .fixedSize()
-                .map(ImageSize::toString)
-                .orElse(trial.features().size());
-        return new FeaturesTrial(trial.model(), new FeaturesConfig(card.name(), size))
-                .run(card.input(), trial.model().use().randomWeights());
-    }
+    private FeaturesTrial() {}
 
     /**
      * How a network described the image.
@@ -66,27 +45,25 @@ public final class FeaturesTrial {
     }
 
     /** Of random weights, nothing more can be asked than that they run. */
-    private Finding run(ModelCard.Input input, boolean random) {
-        Likeness found = likeness(input);
+    public static Finding run(Architecture.Trial<TensorNetwork> trial) {
+        ModelCard.Input input = trial.model().card().input();
+        Likeness found = likeness(trial, input);
         String tokens = found.rows() + "x" + found.columns() + " tokens";
         String cosines = String.format(Locale.ROOT, "%.2f and %.2f", found.near(), found.far());
         if (!Double.isFinite(found.contrast())) {
             return Finding.wrong("gives numbers that are not finite for " + tokens);
         }
-        if (random) {
+        if (trial.model().use().randomWeights()) {
             return Finding.right("random weights; gives " + tokens);
         }
         if (found.contrast() >= LEAST_CONTRAST) {
-            return new Finding(
-                    true,
-                    tokens + ", neighbours more alike than strangers: cosines of " + cosines
-                            + "; whether images go in as in its training cannot be tried",
-                    Optional.empty(),
-                    found.far() > ALIKE);
+            String text = tokens + ", neighbours more alike than strangers: cosines of " + cosines
+                    + "; whether images go in as in its training cannot be tried";
+            return new Finding(true, text, Optional.empty(), found.far() > ALIKE);
         }
         Map<Normalisation, Double> contrasts = new EnumMap<>(Normalisation.class);
         for (Normalisation other : Normalisation.besides(input)) {
-            contrasts.put(other, likeness(other.of(input)).contrast());
+            contrasts.put(other, likeness(trial, other.of(input)).contrast());
         }
         Map.Entry<Normalisation, Double> best = Collections.max(contrasts.entrySet(), Map.Entry.comparingByValue());
         String alike = "neighbouring tokens are hardly more alike than distant ones: cosines of " + cosines;
@@ -95,12 +72,13 @@ public final class FeaturesTrial {
                 : Finding.wrong(alike);
     }
 
-    private Likeness likeness(ModelCard.Input input) {
-        TokenNetwork network = new TokenNetwork(config, model, input);
+    private static Likeness likeness(Architecture.Trial<TensorNetwork> trial, ModelCard.Input input) {
+        RgbImage frame = new Texture(WIDTH, HEIGHT).part(0, 0, WIDTH, HEIGHT, false);
+        TokenNetwork network = TokenNetwork.atAnySize(trial.features(), trial.model(), input);
         int rows = network.grid().rows(frame);
         int columns = network.grid().columns(frame);
         float[] features = network.run(List.of(frame)).get(0);
-        if (model.card().alike()) {
+        if (trial.model().card().alike()) {
             features = Distinction.ofAppearance(features, rows * columns);
         }
         int dimension = features.length / (rows * columns);

@@ -20,11 +20,9 @@ public record TokenGrid(int fixedRows, int fixedColumns, double shorterSide) {
         if (size.startsWith(FIT)) {
             return new TokenGrid(0, 0, Double.parseDouble(size.substring(FIT.length())) / patch);
         }
-        int cross = size.indexOf('x');
-        return new TokenGrid(
-                Math.max(1, Integer.parseInt(size.substring(0, cross)) / patch),
-                Math.max(1, Integer.parseInt(size.substring(cross + 1)) / patch),
-                0);
+        String[] sides = size.split("x");
+        int rows = Math.max(1, Integer.parseInt(sides[0]) / patch);
+        return new TokenGrid(rows, Math.max(1, Integer.parseInt(sides[1]) / patch), 0);
     }
 
     public int rows(RgbImage image) {
@@ -35,12 +33,10 @@ public record TokenGrid(int fixedRows, int fixedColumns, double shorterSide) {
         return columns(image.width(), image.height());
     }
 
-    /** Rows for an image of this size in pixels. */
     int rows(int width, int height) {
         return fixedRows > 0 ? fixedRows : fitted(height, width, height);
     }
 
-    /** Columns for an image of this size in pixels. */
     int columns(int width, int height) {
         return fixedColumns > 0 ? fixedColumns : fitted(width, width, height);
     }

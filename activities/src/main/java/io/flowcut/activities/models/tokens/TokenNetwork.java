@@ -10,6 +10,7 @@ import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.ErrorType;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Takes images through a network that gives a grid of tokens. Not thread-safe. */
 public final class TokenNetwork {
@@ -36,8 +38,8 @@ public final class TokenNetwork {
 
     private final Model<TensorNetwork> model;
     private final TokenGrid grid;
-    private final ImageTensor pictures;
-    private Optional<BatchSize> batch = Optional.empty();
+    private final ImageTensor tensors;
+    private @Nullable BatchSize batch;
 
     /**
      * @param input how images go into the model, whatever its card says
@@ -45,21 +47,21 @@ public final class TokenNetwork {
      */
     public TokenNetwork(FeaturesConfig config, Model<TensorNetwork> model, ModelCard.Input input) {
         this.model = model;
-        Optional<ImageSize> only = input.fixedSize();
-        String size = config.sizeIsAuto() && only.isPresent() ? only.get().toString() : config.effectiveSize();
-        grid = TokenGrid.of(size, model.card().patch());
-        pictures = new ImageTensor(input);
-        only.ifPresent(fixed -> checkSize(config, fixed));
+        ImageSize only = input.fixedSize().orElse(null);
+        int patch = model.card().patch();
+        grid = TokenGrid.of(config.sizeIsAuto() && only != null ? only.toString() : config.effectiveSize(), patch);
+        tensors = new ImageTensor(input);
+        if (only != null
+                && (grid.fixedRows() * patch != only.height() || grid.fixedColumns() * patch != only.width())) {
+            String allowed = only + " with the model " + model.card().name();
+            throw Settings.invalid("features.size", config.effectiveSize(), allowed);
+        }
     }
 
-    private void checkSize(FeaturesConfig config, ImageSize only) {
-        int patch = model.card().patch();
-        if (grid.fixedRows() * patch != only.height() || grid.fixedColumns() * patch != only.width()) {
-            throw Settings.invalid(
-                    "features.size",
-                    config.effectiveSize(),
-                    only + " with the model " + model.card().name());
-        }
+    /** One that works at {@code features.size}, or at the only size that the model takes. */
+    public static TokenNetwork atAnySize(FeaturesConfig config, Model<TensorNetwork> model, ModelCard.Input input) {
+        String size = input.fixedSize().map(ImageSize::toString).orElse(config.size());
+        return new TokenNetwork(new FeaturesConfig(model.card().name(), size), model, input);
     }
 
     public TokenGrid grid() {
@@ -76,9 +78,8 @@ public final class TokenNetwork {
     private List<float[]> run(List<RgbImage> some, int rows, int columns) {
         int patch = model.card().patch();
         int dimension = model.card().dimension();
-        Tensor input = pictures.of(some, rows * patch, columns * patch);
-        Tensor output = model.run(
-                input.toString(), network -> network.run(List.of(input)).get(0));
+        Tensor input = tensors.of(some, rows * patch, columns * patch);
+        Tensor output = TensorNetwork.outputs(model.network(), List.of(input)).get(0);
         return tokens(output, some.size(), rows, columns, dimension)
                 .orElseThrow(() -> new FlowCutException(
                         ErrorType.BAD_MODEL,
@@ -125,16 +126,15 @@ public final class TokenNetwork {
 
     /** The same for all frames, since those of a video have one size. */
     private BatchSize batchSize(int width, int height) {
-        if (batch.isEmpty()) {
+        if (batch == null) {
             long tokens = (long) grid.rows(width, height) * grid.columns(width, height);
             int dimension = model.card().dimension();
             // ONNX Runtime holds the attention of all heads, twice; PyTorch never holds it.
-            long attention = model.fusesAttention() ? 0 : 2 * tokens * tokens * Math.max(1, dimension / HEAD);
+            boolean holds = model.folder().engine() == ModelFolder.Engine.ONNX_RUNTIME;
+            long attention = holds ? 2 * tokens * tokens * Math.max(1, dimension / HEAD) : 0;
             long bytes = Float.BYTES * (tokens * dimension * LIVE_NUMBERS + attention);
-            boolean one = model.card().input().fixedSize().isPresent();
-            batch = Optional.of(
-                    new BatchSize("images", one ? 1 : model.fitting(bytes, imagesPerFrame(), LARGEST_BATCH)));
+            batch = model.batch("images", bytes, imagesPerFrame(), LARGEST_BATCH);
         }
-        return batch.get();
+        return batch;
     }
 }

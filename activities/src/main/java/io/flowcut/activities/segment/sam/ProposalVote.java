@@ -92,7 +92,8 @@ final class ProposalVote {
                 mean[i] += share * ballot.proposal().logits()[i];
             }
         }
-        return winner.proposal().with(mean);
+        Proposal won = winner.proposal();
+        return new Proposal(mean, won.score(), won.presence(), won.pointer());
     }
 
     private static double support(Ballot ballot, BitSet mask) {
