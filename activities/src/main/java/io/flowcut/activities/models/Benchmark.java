@@ -236,8 +236,11 @@ public final class Benchmark {
         long start = System.nanoTime();
         long frames = 0;
         do {
-            IntStream.range(0, calls).parallel().forEach(any -> work.call().get());
-            frames += (long) calls * work.frames();
+            List<float[]> outputs = IntStream.range(0, calls)
+                    .parallel()
+                    .mapToObj(any -> work.call().get())
+                    .toList();
+            frames += (long) outputs.size() * work.frames();
         } while (System.nanoTime() - start < TIMED.toNanos());
         return new Result(device, output, frames * 1e9 / (System.nanoTime() - start), 0);
     }

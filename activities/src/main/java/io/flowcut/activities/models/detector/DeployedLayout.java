@@ -3,7 +3,6 @@ package io.flowcut.activities.models.detector;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.layers.Tensor;
-import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCard;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +21,8 @@ record DeployedLayout(int labels, int boxes, int scores) implements Layout {
         DeployedLayout layout =
                 new DeployedLayout(graph.output("labels"), graph.output("boxes"), graph.output("scores"));
         boolean sized = graph.inputs().stream().anyMatch(input -> input.name().equals(SIZES));
-        return sized && layout.labels >= 0 && layout.boxes >= 0 && layout.scores >= 0
-                ? Optional.of(layout)
-                : Optional.empty();
+        boolean complete = sized && layout.labels >= 0 && layout.boxes >= 0 && layout.scores >= 0;
+        return complete ? Optional.of(layout) : Optional.empty();
     }
 
     @Override
@@ -39,7 +37,7 @@ record DeployedLayout(int labels, int boxes, int scores) implements Layout {
 
     @Override
     public Framing frame(RgbImage image, ModelCard.Input input, int side) {
-        return Framing.stretched(image, input.fixedSize().orElse(new ImageSize(side, side)), true);
+        return Framing.stretched(image, input, side, true);
     }
 
     @Override

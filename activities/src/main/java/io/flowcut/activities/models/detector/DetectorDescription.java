@@ -21,8 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Recognises a detector in an ONNX file, and makes its card from what the file, and the files that came with it, say. */
 public final class DetectorDescription {
@@ -75,9 +73,9 @@ public final class DetectorDescription {
             Path file, String name, ModelCard.Origin origin, List<String> classes, Function<String, JsonNode> beside)
             throws IOException {
         try {
-            return OnnxSignature.read(file)
-                    .flatMap(graph ->
-                            recognise(graph).map(layout -> new DetectorDescription(graph, layout, classes, beside)))
+            Optional<OnnxSignature> graph = OnnxSignature.read(file);
+            return graph.flatMap(DetectorDescription::recognise)
+                    .map(layout -> new DetectorDescription(graph.get(), layout, classes, beside))
                     .map(description ->
                             description.card(name, origin, file.getFileName().toString()));
         } catch (Layout.Mismatch | IllegalArgumentException e) {
@@ -114,31 +112,26 @@ public final class DetectorDescription {
         boolean yolo = layout instanceof YoloLayout;
         boolean softmax = layout instanceof QueryLayout queries && queries.isSoftmax(logits(), classes.size());
         boolean realTime = isRealTime(softmax);
-        JsonNode size = preprocessor.path("size");
-        Optional<ImageSize> fixed = fixedSize()
-                .or(() -> realTime
-                        ? Optional.of(new ImageSize(
-                                size.path("height").asInt(USUAL_SIDE),
-                                size.path("width").asInt(USUAL_SIDE)))
-                        : Optional.empty());
+        Optional<ImageSize> fixed = fixedSize();
+        if (fixed.isEmpty() && realTime) {
+            int height = preprocessor.at("/size/height").asInt(USUAL_SIDE);
+            fixed = Optional.of(
+                    new ImageSize(height, preprocessor.at("/size/width").asInt(USUAL_SIDE)));
+        }
         ModelCard.Input input =
                 TransformersConfig.input(preprocessor, yolo ? largest("stride", USUAL_STRIDE) : 1, fixed);
-        boolean normalised = !yolo && preprocessor.path("do_normalize").asBoolean(!realTime);
         JsonNode rfDetr = MetadataNames.rfDetr(graph);
         input = input.normalised(
                 TransformersConfig.numbers(rfDetr.path("means"), input.mean()),
                 TransformersConfig.numbers(rfDetr.path("stds"), input.std()));
-        String licence = graph.says("license");
+        boolean normalised = !yolo && preprocessor.path("do_normalize").asBoolean(!realTime);
+        String licence = graph.says("license").isEmpty() ? origin.licence() : graph.says("license");
+        double minScore = softmax ? MIN_SOFTMAX : MIN_SIGMOID;
+        int side = yolo ? largest("imgsz", USUAL_SIDE) : SHORT_SIDE;
         return new ModelCard(
                 name,
                 ModelCard.Kind.DETECTOR,
-                new ModelCard.Origin(
-                        config.path("model_type").asText(layout.name()),
-                        origin.source(),
-                        licence.isEmpty() ? origin.licence() : licence,
-                        origin.weightsSha256(),
-                        origin.randomSeed(),
-                        origin.unverified()),
+                origin.with(config.path("model_type").asText(layout.name()), licence, origin.unverified()),
                 file,
                 Optional.empty(),
                 graph.halfPrecision() ? ModelCard.Precision.FP16 : ModelCard.Precision.FP32,
@@ -148,11 +141,7 @@ public final class DetectorDescription {
                 0,
                 false,
                 List.of(),
-                Optional.of(new DetectorCard(
-                        classes,
-                        layout.masks(),
-                        yolo ? MIN_YOLO : softmax ? MIN_SOFTMAX : MIN_SIGMOID,
-                        yolo ? largest("imgsz", USUAL_SIDE) : SHORT_SIDE)));
+                Optional.of(new DetectorCard(classes, layout.masks(), yolo ? MIN_YOLO : minScore, side)));
     }
 
     /** Whether it is RT-DETR or D-FINE, which most graphs with sigmoids are where no configuration says more. */
@@ -165,20 +154,18 @@ public final class DetectorDescription {
 
     private Optional<ImageSize> fixedSize() {
         List<Port> images = graph.inputs().stream()
-                .filter(port -> !port.name().equals(DeployedLayout.SIZES)
-                        && !(port.name().equals(GraphDetector.PIXEL_MASK)
-                                && port.shape().size() == 3))
+                .filter(port -> !port.name().equals(DeployedLayout.SIZES))
+                .filter(port -> !port.name().equals(GraphDetector.PIXEL_MASK)
+                        || port.shape().size() != 3)
                 .toList();
-        List<Integer> shape = images.size() == 1 && images.get(0).type().isFloating()
-                ? images.get(0).shape()
-                : List.of();
+        boolean one = images.size() == 1 && images.get(0).type().isFloating();
+        List<Integer> shape = one ? images.get(0).shape() : List.of();
         if (shape.size() != 4 || shape.get(0) > 1 || (shape.get(1) != 3 && shape.get(1) != 0)) {
             throw new Layout.Mismatch("takes " + images
                     + ", where FlowCut gives it one RGB image as floats [1, 3, height, width]; export it so");
         }
-        return shape.get(2) > 0 && shape.get(3) > 0
-                ? Optional.of(new ImageSize(shape.get(2), shape.get(3)))
-                : Optional.empty();
+        boolean fixed = shape.get(2) > 0 && shape.get(3) > 0;
+        return fixed ? Optional.of(new ImageSize(shape.get(2), shape.get(3))) : Optional.empty();
     }
 
     /** The largest number of an entry of the metadata, such as "[480, 640]". */
@@ -196,11 +183,20 @@ public final class DetectorDescription {
     }
 
     private List<String> classes() {
-        List<String> names = new ArrayList<>(Stream.of(given, inMetadata(), inConfig())
-                .filter(list -> !list.isEmpty())
-                .findFirst()
-                .orElseThrow(() -> new Layout.Mismatch("has the layout of " + layout.name()
-                        + ", but no class names; give them in the order of their indices by --classes FILE")));
+        // RF-DETR's names tell which of its logits are unused.
+        boolean rfDetr = layout instanceof QueryLayout queries && queries.rfDetr();
+        List<String> inMetadata = new MetadataNames(graph).byIndex(rfDetr ? logits() : 0);
+        List<String> names = new ArrayList<>(given.isEmpty() ? inMetadata : given);
+        if (names.isEmpty()) {
+            JsonNode labels = config.path("id2label");
+            for (int id = 0; id < labels.size(); id++) {
+                names.add(labels.path(Integer.toString(id)).asText(DetectorCard.UNUSED));
+            }
+        }
+        if (names.isEmpty()) {
+            throw new Layout.Mismatch("has the layout of " + layout.name()
+                    + ", but no class names; give them in the order of their indices by --classes FILE");
+        }
         // DETR and RF-DETR number COCO's 80 classes by their ids.
         if (names.size() == COCO_IDS - COCO_GAPS.size() && (logits() == COCO_IDS || logits() == COCO_IDS + 1)) {
             COCO_GAPS.forEach(gap -> names.add(gap, DetectorCard.UNUSED));
@@ -210,18 +206,5 @@ public final class DetectorDescription {
             COCO_GAPS.forEach(gap -> names.set(gap, DetectorCard.UNUSED));
         }
         return names;
-    }
-
-    /** RF-DETR's names tell which of its logits are unused. */
-    private List<String> inMetadata() {
-        boolean rfDetr = layout instanceof QueryLayout queries && queries.rfDetr();
-        return new MetadataNames(graph).byIndex(rfDetr ? logits() : 0);
-    }
-
-    private List<String> inConfig() {
-        JsonNode names = config.path("id2label");
-        return IntStream.range(0, names.size())
-                .mapToObj(id -> names.path(Integer.toString(id)).asText(DetectorCard.UNUSED))
-                .toList();
     }
 }

@@ -28,15 +28,16 @@ record Framing(RgbImage image, ImageSize size, Box part, boolean antialias) {
     /** DETR was trained with a short side of 800 pixels and a long one of at most 1333. */
     private static final double LONGEST = 5 / 3.0;
 
-    /** The image fills an input of this size. */
-    static Framing stretched(RgbImage image, ImageSize size, boolean antialias) {
+    /** The image fills the fixed size, or else a square of this side. */
+    static Framing stretched(RgbImage image, ModelCard.Input input, int side, boolean antialias) {
+        ImageSize size = input.fixedSize().orElse(new ImageSize(side, side));
         return new Framing(image, size, new Box(0, 0, size.width(), size.height()), antialias);
     }
 
     /** As DETR's family takes images: stretched to the fixed size, or else with this short side, unless they are very long. */
     static Framing byShortSide(RgbImage image, ModelCard.Input input, int side, boolean antialias) {
         if (input.fixedSize().isPresent()) {
-            return stretched(image, input.fixedSize().get(), antialias);
+            return stretched(image, input, side, antialias);
         }
         int shorter = Math.min(image.width(), image.height());
         int longer = Math.max(image.width(), image.height());
@@ -68,21 +69,16 @@ record Framing(RgbImage image, ImageSize size, Box part, boolean antialias) {
     /** What the network sees. */
     RgbImage input() {
         // Pillow rounds between the two directions, and DETR's weaker scores notice even that.
-        RgbImage source = antialias
-                ? resized(
-                        image, new ImageSize(image.height(), part.width()), new Box(0, 0, part.width(), image.height()))
-                : image;
+        ImageSize narrowed = new ImageSize(image.height(), part.width());
+        RgbImage source = antialias ? resized(image, narrowed, new Box(0, 0, part.width(), image.height())) : image;
         return resized(source, size, part);
     }
 
     private RgbImage resized(RgbImage source, ImageSize whole, Box into) {
         byte[] pixels = new byte[3 * whole.width() * whole.height()];
-        new Resampler(
-                        AxisTaps.bilinear(source.width(), whole.width(), into.left(), into.width(), antialias),
-                        AxisTaps.bilinear(source.height(), whole.height(), into.top(), into.height(), antialias),
-                        source.width(),
-                        3)
-                .process(source.pixels(), pixels, 0, GREY);
+        AxisTaps across = AxisTaps.bilinear(source.width(), whole.width(), into.left(), into.width(), antialias);
+        AxisTaps down = AxisTaps.bilinear(source.height(), whole.height(), into.top(), into.height(), antialias);
+        new Resampler(across, down, source.width(), 3).process(source.pixels(), pixels, 0, GREY);
         return new RgbImage(whole.width(), whole.height(), pixels);
     }
 
@@ -122,11 +118,9 @@ record Framing(RgbImage image, ImageSize size, Box part, boolean antialias) {
         double down = (double) size.height() / rows;
         return BinaryMask.where(columns, rows, new Box(0, 0, columns, rows), cell -> logits.values()[cell] > 0)
                 .box()
+                .map(cells -> cells.grown(1, 1))
                 .map(cells -> new Rectangle2D.Double(
-                        (cells.left() - 1) * across,
-                        (cells.top() - 1) * down,
-                        (cells.width() + 2) * across,
-                        (cells.height() + 2) * down))
+                        cells.left() * across, cells.top() * down, cells.width() * across, cells.height() * down))
                 .orElseGet(Rectangle2D.Double::new);
     }
 

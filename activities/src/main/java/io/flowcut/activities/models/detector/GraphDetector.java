@@ -88,24 +88,22 @@ public final class GraphDetector implements Detector {
 
     /** No drawn image shows every detector one of its classes, so this can only see that the outputs fit the layout and the card. */
     private static Finding trial(Architecture.Trial<GraphDetector> trial) {
-        RgbImage image = new Texture(640, 360).part(0, 0, 640, 360, false);
-        return trial.model().run("an image", detector -> {
-            try {
-                detector.objects(List.of(image));
-            } catch (Layout.Mismatch e) {
-                return Finding.wrong(String.valueOf(e.getMessage()));
-            }
-            List<String> names = detector.card.names();
-            return Finding.right("has the layout of " + detector.layout.name() + ", and gives "
-                    + (detector.card.masks() ? "masks" : "boxes")
-                    + " of " + names.size() + (names.size() == 1 ? " class: " : " classes: ")
-                    + String.join(", ", names.subList(0, Math.min(5, names.size())))
-                    + (names.size() > 5 ? ", ..." : "")
-                    + detector.layout
-                            .assumption(detector.signature, detector.classes.size())
-                            .map(clause -> "; " + clause)
-                            .orElse(""));
-        });
+        return trial.model().run("an image", GraphDetector::tryOut);
+    }
+
+    private Finding tryOut() {
+        try {
+            objects(List.of(new Texture(640, 360).part(0, 0, 640, 360, false)));
+        } catch (Layout.Mismatch e) {
+            return Finding.wrong(String.valueOf(e.getMessage()));
+        }
+        List<String> names = card.names();
+        String first = String.join(", ", names.subList(0, Math.min(5, names.size())));
+        Optional<String> assumption = layout.assumption(signature, classes.size());
+        return Finding.right("has the layout of " + layout.name() + ", and gives " + (card.masks() ? "masks" : "boxes")
+                + " of " + names.size() + (names.size() == 1 ? " class: " : " classes: ") + first
+                + (names.size() > 5 ? ", ..." : "")
+                + assumption.map(clause -> "; " + clause).orElse(""));
     }
 
     @Override
@@ -143,18 +141,15 @@ public final class GraphDetector implements Detector {
                 }
                 // A traced graph often declares any batch, and holds a 1 somewhere.
                 takesBatches = false;
-                log.warn(
-                        "{} fails on a batch, and gets one image at a time: {}",
-                        folder.card().name(),
-                        EngineFailures.reason(e));
+                String name = folder.card().name();
+                log.warn("{} fails on a batch, and gets one image at a time: {}", name, EngineFailures.reason(e));
             }
         }
         return inputs.stream().map(input -> run(List.of(input))).toList();
     }
 
     private List<List<Tensor>> runTogether(List<RgbImage> inputs) {
-        // The CUDA provider plans every convolution anew when a shape changes, so a slightly smaller batch is filled
-        // up.
+        // The CUDA provider plans each convolution anew for a new shape, so a slightly smaller batch is filled up.
         int size = inputs.size() < lastBatch && 3 * inputs.size() >= 2 * lastBatch ? lastBatch : inputs.size();
         lastBatch = size;
         List<Tensor> outputs = run(IntStream.range(0, size)

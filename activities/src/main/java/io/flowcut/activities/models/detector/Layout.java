@@ -38,8 +38,6 @@ interface Layout {
 
     /** Says, in words that follow the name of the model, why a graph cannot be used as a detector. */
     final class Mismatch extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
         Mismatch(String cause) {
             super(cause);
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.store.DetectorCard;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,10 +55,7 @@ final class MetadataNames {
      * @param least the number of indices, where the last ones may have no name
      */
     List<String> byIndex(int least) {
-        int count = names.keySet().stream()
-                .mapToInt(index -> Math.max(least, index + 1))
-                .max()
-                .orElse(0);
+        int count = names.isEmpty() ? 0 : Math.max(least, Collections.max(names.keySet()) + 1);
         return IntStream.range(0, count)
                 .mapToObj(index -> names.getOrDefault(index, DetectorCard.UNUSED))
                 .toList();

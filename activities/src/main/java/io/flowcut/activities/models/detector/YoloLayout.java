@@ -1,6 +1,8 @@
 package io.flowcut.activities.models.detector;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.detector.Detection.Mask;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ImageSize;
@@ -38,10 +40,7 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
     static Optional<Layout> of(OnnxSignature graph) {
         boolean named = graph.output("output0") == 0
                 && graph.outputs().get(0).shape().size() == 3
-                && graph.inputs().stream()
-                        .map(OnnxSignature.Port::name)
-                        .toList()
-                        .equals(List.of("images"));
+                && Lists.transform(graph.inputs(), OnnxSignature.Port::name).equals(List.of("images"));
         return named || graph.metadata().keySet().containsAll(List.of("names", "stride"))
                 ? Optional.of(new YoloLayout(graph, isRtDetr(graph)))
                 : Optional.empty();
@@ -78,9 +77,7 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
 
     @Override
     public Framing frame(RgbImage image, ModelCard.Input input, int side) {
-        return isRtDetr()
-                ? Framing.stretched(image, input.fixedSize().orElse(new ImageSize(side, side)), false)
-                : Framing.letterbox(image, input, side);
+        return isRtDetr ? Framing.stretched(image, input, side, false) : Framing.letterbox(image, input, side);
     }
 
     /** What follows the box in a row. */
@@ -113,7 +110,9 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
             return best(read(table, Scores.BEST_AND_ITS_CLASS, prototypes, framing));
         }
         if (table.length(1) == 4 + classes + coefficients) {
-            return suppress(read(transposed(table), Scores.EACH_CLASS, prototypes, framing), OVERLAP);
+            long[] shape = {1, table.length(2), table.length(1)};
+            Tensor rows = new Tensor(shape, Tensor.transposed(table.values(), table.length(1)));
+            return suppress(read(rows, Scores.EACH_CLASS, prototypes, framing), OVERLAP);
         }
         throw new Mismatch("gives " + outputs + ", where YOLO with " + classes + " classes gives [1, "
                 + (4 + classes + coefficients) + ", N], [1, N, " + (5 + classes + coefficients) + "] or [1, N, "
@@ -126,7 +125,6 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
         int width = table.length(2);
         int boxAndScores = width - (prototypes == null ? 0 : prototypes.length(1));
         int first = scores == Scores.EACH_CLASS ? 4 : 5;
-        ImageSize size = framing.size();
         List<Detection> found = new ArrayList<>();
         for (int row = 0; row < values.length; row += width) {
             int category = scores == Scores.BEST_AND_ITS_CLASS
@@ -138,21 +136,23 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
                 case BEST_AND_ITS_CLASS -> values[row + 4];
             };
             if (score >= Detector.FLOOR) {
-                Rectangle2D box = isRtDetr
-                        ? Detection.centred(values, row, size.width(), size.height())
-                        : scores == Scores.BEST_AND_ITS_CLASS
-                                ? Detection.corners(values, row)
-                                : Detection.centred(values, row, 1, 1);
+                Rectangle2D box = box(values, row, scores, framing.size());
                 int at = row + boxAndScores;
-                found.add(new Detection(
-                        box,
-                        score,
-                        category,
-                        prototypes == null ? null : new Detection.Mask(() -> combine(prototypes, values, at), true)));
+                Mask mask = prototypes == null ? null : new Mask(() -> combine(prototypes, values, at), true);
+                found.add(new Detection(box, score, category, mask));
             }
         }
         found.sort(Detection.BEST_FIRST);
         return found;
+    }
+
+    private Rectangle2D box(float[] values, int row, Scores scores, ImageSize size) {
+        if (isRtDetr) {
+            return Detection.centred(values, row, size.width(), size.height());
+        }
+        return scores == Scores.BEST_AND_ITS_CLASS
+                ? Detection.corners(values, row)
+                : Detection.centred(values, row, 1, 1);
     }
 
     private static List<Detection> best(List<Detection> sorted) {
@@ -165,11 +165,6 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
                         sorted, (better, one) -> better.category() == one.category() && better.iou(one) > overlap)
                 .limit(MOST)
                 .toList();
-    }
-
-    private static Tensor transposed(Tensor table) {
-        return new Tensor(
-                new long[] {1, table.length(2), table.length(1)}, Tensor.transposed(table.values(), table.length(1)));
     }
 
     private static Tensor combine(Tensor prototypes, float[] coefficients, int from) {

@@ -69,11 +69,9 @@ public final class Detr {
                     source,
                     "a DETR with dilation, learned positions or another activation than ReLU must be exported as ONNX first");
         }
-        Value features = convolution(
-                resNet(graph.floatInput("pixel_values", 1, 3, "height", "width")),
-                take("model.input_projection.weight"),
-                take("model.input_projection.bias"),
-                1);
+        Value backbone = resNet(graph.floatInput("pixel_values", 1, 3, "height", "width"));
+        Value features =
+                convolution(backbone, take("model.input_projection.weight"), take("model.input_projection.bias"), 1);
         Value places = places(features);
         Value memory = features.reshape(1, width, -1).transpose(0, 2, 1);
         for (int layer = 0; layer < config.path("encoder_layers").asInt(); layer++) {
@@ -112,11 +110,8 @@ public final class Detr {
         for (int stage = 1; stage <= 4; stage++) {
             String name = BACKBONE + "layer" + stage + ".";
             int stride = stage == 1 ? 1 : 2;
-            value = bottleneck(
-                    name + "0.",
-                    value,
-                    normalised(value, name + "0.downsample.0", name + "0.downsample.1", stride),
-                    stride);
+            Value shortcut = normalised(value, name + "0.downsample.0", name + "0.downsample.1", stride);
+            value = bottleneck(name + "0.", value, shortcut, stride);
             for (int block = 1; weights.containsKey(name + block + ".conv1.weight"); block++) {
                 value = bottleneck(name + block + ".", value, value, 1);
             }
@@ -150,11 +145,9 @@ public final class Detr {
 
     private Value convolution(Value input, Tensor kernel, Tensor bias, int stride) {
         long pad = kernel.length(2) / 2;
-        return input.apply(
-                "Conv",
-                Map.of("strides", new long[] {stride, stride}, "pads", new long[] {pad, pad, pad, pad}),
-                graph.constant(kernel),
-                graph.constant(bias));
+        Map<String, Object> window =
+                Map.of("strides", new long[] {stride, stride}, "pads", new long[] {pad, pad, pad, pad});
+        return input.apply("Conv", window, graph.constant(kernel), graph.constant(bias));
     }
 
     /** (tokens, width): sine and cosine in turn, of the row in the first half of the channels and of the column in the second. */
@@ -198,9 +191,8 @@ public final class Detr {
     }
 
     private Value feedForward(String name, Value input) {
-        return normalise(
-                name + "final_layer_norm",
-                input.add(dense(name + "fc2", dense(name + "fc1", input).apply("Relu"))));
+        Value hidden = dense(name + "fc1", input).apply("Relu");
+        return normalise(name + "final_layer_norm", input.add(dense(name + "fc2", hidden)));
     }
 
     private Value dense(String name, Value input) {
@@ -215,11 +207,11 @@ public final class Detr {
 
     /** Each is used once, and is then in the graph alone, which halves the memory. */
     private Tensor take(String name) {
-        return Optional.ofNullable(weights.remove(name))
-                .orElseThrow(
-                        () -> missingModel(
-                                source,
-                                "the weights " + name
-                                        + " are missing; FlowCut reads DETR for object detection with timm's ResNet-50 or -101"));
+        Tensor tensor = weights.remove(name);
+        if (tensor == null) {
+            String known = "FlowCut reads DETR for object detection with timm's ResNet-50 or -101";
+            throw missingModel(source, "the weights " + name + " are missing; " + known);
+        }
+        return tensor;
     }
 }

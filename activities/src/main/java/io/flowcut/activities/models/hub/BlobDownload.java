@@ -1,9 +1,9 @@
 package io.flowcut.activities.models.hub;
 
+import com.google.common.primitives.Bytes;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.hub.HubConnection.Content;
 import io.flowcut.activities.models.hub.HubConnection.RemoteFile;
-import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -13,9 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.commons.lang3.function.FailableSupplier;
 
 /**
@@ -30,6 +31,9 @@ final class BlobDownload {
     private static final long PAUSE_MILLISECONDS = 500;
     private static final int BUFFER = 1 << 16;
     private static final long MEGABYTE = 1_000_000;
+
+    /** A file's lock holds between processes alone. */
+    private static final ConcurrentMap<Path, ReentrantLock> OWN_LOCKS = new ConcurrentHashMap<>();
 
     private final HubConnection hub;
     private final RemoteFile file;
@@ -53,19 +57,40 @@ final class BlobDownload {
         if (Files.isRegularFile(blob)) {
             return;
         }
-        try (BlobLock held = BlobLock.take(lock)) {
-            if (Files.isRegularFile(blob)) {
-                return;
+        ReentrantLock own = OWN_LOCKS.computeIfAbsent(lock, any -> new ReentrantLock());
+        try {
+            own.lockInterruptibly();
+            Files.createDirectories(lock.getParent());
+            try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                waitForOthers(channel);
+                if (!Files.isRegularFile(blob)) {
+                    Files.createDirectories(blob.getParent());
+                    checkSpace();
+                    load();
+                    check();
+                    Files.move(partial, blob, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                }
             }
-            Files.createDirectories(blob.getParent());
-            checkSpace();
-            load();
-            check();
-            Files.move(partial, blob, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (InterruptedException e) {
             throw HubFailure.interrupted(file.model(), e);
         } catch (IOException e) {
             throw HubFailure.disk(file.model(), blob, e);
+        } finally {
+            if (own.isHeldByCurrentThread()) {
+                own.unlock();
+            }
+        }
+    }
+
+    /** The lock only saves a second download, so this does without where a cluster's file system has no locks. */
+    private static void waitForOthers(FileChannel lock) throws IOException {
+        try {
+            lock.lock();
+        } catch (IOException e) {
+            if (!lock.isOpen()) {
+                // Interrupted.
+                throw e;
+            }
         }
     }
 
@@ -74,11 +99,9 @@ final class BlobDownload {
         long needed = file.size() - size();
         long free = Files.getFileStore(blob.getParent()).getUsableSpace();
         if (free > 0 && needed > free) {
-            throw FlowCutException.storage(
-                    "model " + file.model(),
-                    "no space left on the disk: " + file.name() + " needs " + needed / MEGABYTE + " MB more in "
-                            + blob.getParent() + ", and " + free / MEGABYTE + " MB are free",
-                    null);
+            String cause = "no space left on the disk: " + file.name() + " needs " + needed / MEGABYTE + " MB more in "
+                    + blob.getParent() + ", and " + free / MEGABYTE + " MB are free";
+            throw HubFailure.storage(file.model(), cause, null);
         }
     }
 
@@ -96,13 +119,10 @@ final class BlobDownload {
             } catch (NetworkException e) {
                 vain = size() > before ? 0 : vain + 1;
                 if (vain == ATTEMPTS || e.trouble instanceof HubConnection.BusyException) {
-                    throw HubFailure.network(
-                            file.model(),
-                            "the download of " + file.name() + " from "
-                                    + file.place().host() + " stopped after "
-                                    + before + " bytes, from where the next one goes on: it "
-                                    + HubFailure.reason(e.trouble),
-                            e.trouble);
+                    String cause = "the download of " + file.name() + " from "
+                            + file.place().host() + " stopped after " + before
+                            + " bytes, from where the next one goes on: it " + HubFailure.reason(e.trouble);
+                    throw HubFailure.storage(file.model(), cause, e.trouble);
                 }
                 if (vain > 0) {
                     Thread.sleep(PAUSE_MILLISECONDS << (vain - 1));
@@ -168,11 +188,9 @@ final class BlobDownload {
             return;
         }
         Files.delete(partial);
-        throw FlowCutException.storage(
-                "model " + file.model(),
-                file.name() + " came damaged from " + file.place().host()
-                        + " and was thrown away: its size or digest is not the one that the hub names",
-                null);
+        String cause = " and was thrown away: its size or digest is not the one that the hub names";
+        throw HubFailure.storage(
+                file.model(), file.name() + " came damaged from " + file.place().host() + cause, null);
     }
 
     /** The digest of the kind that the hub gives: SHA-256 of a large file, Git's name for a small one. */
@@ -181,19 +199,10 @@ final class BlobDownload {
             return Sha256.of(partial);
         }
         if (file.etag().matches("[0-9a-f]{40}")) {
-            MessageDigest git = sha1();
-            git.update(("blob " + size + "\0").getBytes(StandardCharsets.US_ASCII));
-            return HexFormat.of().formatHex(git.digest(Files.readAllBytes(partial)));
+            byte[] header = ("blob " + size + "\0").getBytes(StandardCharsets.US_ASCII);
+            return DigestUtils.sha1Hex(Bytes.concat(header, Files.readAllBytes(partial)));
         }
         // Some mirrors have names of their own, which say nothing of the content.
         return file.etag();
-    }
-
-    private static MessageDigest sha1() {
-        try {
-            return MessageDigest.getInstance("SHA-1");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-1", e);
-        }
     }
 }

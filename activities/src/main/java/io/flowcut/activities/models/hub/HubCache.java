@@ -1,12 +1,12 @@
 package io.flowcut.activities.models.hub;
 
-import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -29,18 +29,12 @@ final class HubCache {
             "(?!\\.{1,2}(/|$))[^/\\\\:*?\"<>|\\p{Cntrl}]+(/(?!\\.{1,2}(/|$))[^/\\\\:*?\"<>|\\p{Cntrl}]+)*");
 
     private final String model;
-    private final Path root;
     private final Path folder;
 
     /** @param root the cache of all models, an absolute path */
     HubCache(Path root, String model) {
         this.model = model;
-        this.root = root;
-        folder = root.resolve(name());
-    }
-
-    private String name() {
-        return "models--" + model.replace("/", "--");
+        folder = root.resolve("models--" + model.replace("/", "--"));
     }
 
     static boolean isCommit(String text) {
@@ -58,7 +52,7 @@ final class HubCache {
 
     /** Whoever loads a blob holds it; the hub's tools keep theirs in the same folder. */
     Path lock(String etag) {
-        return root.resolve(".locks").resolve(name()).resolve(etag + ".flowcut.lock");
+        return folder.resolveSibling(".locks").resolve(folder.getFileName()).resolve(etag + ".flowcut.lock");
     }
 
     Path file(String commit, String file) {
@@ -81,7 +75,7 @@ final class HubCache {
         try {
             return Optional.of(Files.readString(ref).strip()).filter(HubCache::isCommit);
         } catch (IOException e) {
-            throw FlowCutException.storage("model " + model, ref + " cannot be read: " + e.getMessage(), e);
+            throw HubFailure.storage(model, ref + " cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -105,7 +99,7 @@ final class HubCache {
                 found.put(file, path);
             }
         }
-        return found;
+        return Collections.unmodifiableMap(found);
     }
 
     /** Remembers that the model has no such file; where nothing can be written, the hub is asked again next time. */

@@ -72,12 +72,10 @@ final class HubConnection {
 
     /** @param retry whether to wait for a hub that is busy; there is no need where the cache can answer */
     Listing list(String model, String revision, boolean retry) throws IOException {
-        HttpUrl place = place("api/models/" + model + "/revision")
-                .addPathSegment(revision)
-                .build();
+        HttpUrl.Builder place = place("api/models/" + model + "/revision").addPathSegment(revision);
+        Request.Builder request = new Request.Builder().url(place.build());
         String missing = "no such model, or no revision " + revision + " of it";
-        try (Response response =
-                ask(questions, new Request.Builder().url(place), model, missing, retry ? RETRIES : 0)) {
+        try (Response response = ask(questions, request, model, missing, retry ? RETRIES : 0)) {
             JsonNode answer = Json.COMPACT.readTree(response.body().byteStream());
             String commit = answer.path("sha").asText();
             if (!HubCache.isCommit(commit)) {
@@ -136,20 +134,14 @@ final class HubConnection {
             }
             answer.close();
             if (status < 500 && status != 408 && status != 425 && status != 429) {
-                throw refusal(model, missing, status);
+                throw HubFailure.missing(model, refusal(model, missing, status));
             }
             long seconds = secondsToWait(answer).orElse(Math.min(8, 1L << retry));
             if (retry == retries || seconds > LONGEST_WAIT_SECONDS) {
                 throw new BusyException(status, secondsToWait(answer));
             }
-            log.warn(
-                    "model {}: {} answers with status {}; retry {} of {} in {} s",
-                    model,
-                    answer.request().url().host(),
-                    status,
-                    retry + 1,
-                    retries,
-                    seconds);
+            String answers = answer.request().url().host() + " answers with status " + status;
+            log.warn("model {}: {}; retry {} of {} in {} s", model, answers, retry + 1, retries, seconds);
             try {
                 // Pods that started together are not to return together.
                 Thread.sleep(1000 * seconds + ThreadLocalRandom.current().nextLong(1 + Math.min(250 * seconds, 5000)));
@@ -185,13 +177,11 @@ final class HubConnection {
     /** One request of a chain of redirects. */
     private Response hop(Interceptor.Chain chain) throws IOException {
         Request request = chain.request();
-        boolean withToken = isHub(request.url()) && !options.token().isEmpty();
-        Response answer = chain.proceed(
-                withToken
-                        ? request.newBuilder()
-                                .header("Authorization", "Bearer " + options.token())
-                                .build()
-                        : request);
+        Request.Builder sent = request.newBuilder();
+        if (isHub(request.url()) && !options.token().isEmpty()) {
+            sent.header("Authorization", "Bearer " + options.token());
+        }
+        Response answer = chain.proceed(sent.build());
         if (!answer.isRedirect()) {
             return answer;
         }
@@ -212,17 +202,15 @@ final class HubConnection {
         return place.isHttps() == hub.isHttps() && place.host().equals(hub.host()) && place.port() == hub.port();
     }
 
-    private FlowCutException refusal(String model, String missing, int status) {
-        return HubFailure.missing(
-                model,
-                switch (status) {
-                    case 404 -> options.endpoint() + " has " + missing;
-                    // The hub gives the same answer for a model that is not there, so as not to tell which ones are.
-                    case 401, 403 ->
-                        "it needs a token that may read it (HF_TOKEN), or its licence must be accepted at "
-                                + place(model) + ", or there is no such model";
-                    case 407 -> "the proxy asks for a name and password, or refuses those in its address";
-                    default -> options.endpoint() + " refuses it with status " + status;
-                });
+    private String refusal(String model, String missing, int status) {
+        return switch (status) {
+            case 404 -> options.endpoint() + " has " + missing;
+            // The hub gives the same answer for a model that is not there, so as not to tell which ones are.
+            case 401, 403 ->
+                "it needs a token that may read it (HF_TOKEN), or its licence must be accepted at " + place(model)
+                        + ", or there is no such model";
+            case 407 -> "the proxy asks for a name and password, or refuses those in its address";
+            default -> options.endpoint() + " refuses it with status " + status;
+        };
     }
 }

@@ -11,6 +11,8 @@ import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** What went wrong, in one line that names the model. */
 final class HubFailure {
@@ -21,14 +23,14 @@ final class HubFailure {
         return missingModel("model " + model, cause);
     }
 
-    /** The network or the server fails, which may pass. */
-    static FlowCutException network(String model, String cause, IOException e) {
+    /** The network, the server or the disk fails, which may pass. */
+    static FlowCutException storage(String model, String cause, @Nullable Exception e) {
         return FlowCutException.storage("model " + model, cause, e);
     }
 
     static FlowCutException interrupted(String model, Exception e) {
         Thread.currentThread().interrupt();
-        return FlowCutException.storage("model " + model, "interrupted", e);
+        return storage(model, "interrupted", e);
     }
 
     static FlowCutException disk(String model, Path file, IOException e) {
@@ -38,11 +40,9 @@ final class HubFailure {
         String reason = e instanceof FileSystemException system ? system.getReason() : e.getMessage();
         String text = e instanceof AccessDeniedException
                 ? "access denied"
-                : reason == null ? e.getClass().getSimpleName() : reason;
-        return FlowCutException.storage(
-                "model " + model,
-                file + " cannot be written: " + (text.contains("No space left") ? "no space left on the disk" : text),
-                e);
+                : Objects.requireNonNullElse(reason, e.getClass().getSimpleName());
+        String cause = text.contains("No space left") ? "no space left on the disk" : text;
+        return storage(model, file + " cannot be written: " + cause, e);
     }
 
     /** What an exception of the HTTP client means; many have no text of their own. */

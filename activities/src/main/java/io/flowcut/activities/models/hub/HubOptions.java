@@ -1,7 +1,6 @@
 package io.flowcut.activities.models.hub;
 
 import io.flowcut.mlflow.Proxies;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.net.URI;
@@ -39,11 +38,8 @@ public record HubOptions(
     /** @throws FlowCutException of type Config that names the variable whose value is not allowed */
     public static HubOptions of(Map<String, String> environment) {
         Variables variables = new Variables(environment);
-        Path home = variables.path(
-                "HF_HOME",
-                variables
-                        .path("XDG_CACHE_HOME", variables.home().resolve(".cache"))
-                        .resolve("huggingface"));
+        Path caches = variables.path("XDG_CACHE_HOME", variables.home().resolve(".cache"));
+        Path home = variables.path("HF_HOME", caches.resolve("huggingface"));
         return new HubOptions(
                 variables.endpoint(),
                 variables.path("HF_HUB_CACHE", home.resolve("hub")),
@@ -51,7 +47,7 @@ public record HubOptions(
                 variables.offline(),
                 variables.seconds("HF_HUB_ETAG_TIMEOUT"),
                 variables.seconds("HF_HUB_DOWNLOAD_TIMEOUT"),
-                new Proxies(environment, message -> new FlowCutException(ErrorType.CONFIG, message)));
+                new Proxies(environment, FlowCutException::config));
     }
 
     /** A variable that is empty counts as one that is not set. */
@@ -95,7 +91,7 @@ public record HubOptions(
                 try {
                     value = Files.readString(file).strip();
                 } catch (IOException e) {
-                    throw new FlowCutException(ErrorType.CONFIG, file + ": the token in it cannot be read", e);
+                    throw FlowCutException.config(file + ": the token in it cannot be read", e);
                 }
             }
             if (!value.matches("[!-~]*")) {
@@ -120,7 +116,7 @@ public record HubOptions(
         }
 
         private static FlowCutException refused(String name, String allowed) {
-            return new FlowCutException(ErrorType.CONFIG, name + ": its value is not allowed; allowed: " + allowed);
+            return FlowCutException.config(name + ": its value is not allowed; allowed: " + allowed);
         }
     }
 

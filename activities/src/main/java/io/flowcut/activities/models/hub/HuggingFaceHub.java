@@ -1,11 +1,13 @@
 package io.flowcut.activities.models.hub;
 
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.models.hub.HubConnection.Listing;
 import io.flowcut.activities.models.hub.HubConnection.RemoteFile;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,86 +43,55 @@ public final class HuggingFaceHub {
         if (!isName(model)) {
             throw HubFailure.missing(model, "the hub has no such names; one is facebook/dinov2-small");
         }
-        files.forEach(path -> checkPath(model, path));
-        checkPath(model, revision);
-        HubCache cache = new HubCache(options.cache(), model);
-        Request request = new Request(model, revision, List.copyOf(files), cache);
-        Optional<String> known = cache.commit(revision);
-        if (!options.offline().isEmpty()) {
-            return offline(request, known);
+        for (String path : Iterables.concat(files, List.of(revision))) {
+            if (!HubCache.isPath(path)) {
+                throw HubFailure.missing(model, "\"" + path + "\" can be no file or revision of it");
+            }
         }
-        // The card tells the licence when nobody can be asked.
-        if (known.equals(Optional.of(revision))
-                && cache.knows(revision, files)
-                && cache.knows(revision, List.of(Licence.CARD))) {
-            return request.cached(revision, "");
+        HubCache cache = new HubCache(options.cache(), model);
+        Optional<String> known = cache.commit(revision);
+        Function<String, Snapshot> cached = commit -> {
+            String licence = Licence.of(cache.file(commit, Licence.CARD));
+            return new Snapshot(model, commit, licence, cache.files(commit, files), options.offline());
+        };
+        if (!options.offline().isEmpty()) {
+            String cause = "revision " + revision + " is not in the cache " + options.cache() + ", and "
+                    + options.offline() + " allows no download";
+            // What a tool has downloaded without saying what the model lacks is taken as it is.
+            return known.filter(cache::has).map(cached).orElseThrow(() -> HubFailure.missing(model, cause));
         }
         boolean whole = known.isPresent() && cache.knows(known.get(), files);
+        // The card tells the licence when nobody can be asked.
+        if (whole && known.get().equals(revision) && cache.knows(revision, List.of(Licence.CARD))) {
+            return cached.apply(revision);
+        }
         Listing listing;
         try {
             listing = hub.list(model, revision, !whole);
         } catch (IOException e) {
-            return withoutNetwork(request, known, whole, e);
+            String cause = options.endpoint() + " " + HubFailure.reason(e);
+            if (whole) {
+                log.warn("model {}: {}; what the cache has of {} is used", model, cause, revision);
+                return cached.apply(known.get());
+            }
+            cause += ", and the cache " + options.cache() + " has not all of revision " + revision;
+            throw HubFailure.storage(
+                    model, cause + (known.isPresent() ? " (HF_HUB_OFFLINE=1 takes what it has)" : ""), e);
         }
-        return online(request, listing, progress);
-    }
-
-    private static void checkPath(String model, String path) {
-        if (!HubCache.isPath(path)) {
-            throw HubFailure.missing(model, "\"" + path + "\" can be no file or revision of it");
-        }
-    }
-
-    private record Request(String model, String revision, List<String> files, HubCache cache) {
-
-        Snapshot cached(String commit, String offline) {
-            return snapshot(commit, Licence.of(cache.file(commit, Licence.CARD)), offline);
-        }
-
-        Snapshot snapshot(String commit, String licence, String offline) {
-            return new Snapshot(model, commit, licence, cache.files(commit, files), offline);
-        }
-    }
-
-    /** What a tool has downloaded without saying what the model lacks is taken as it is. */
-    private Snapshot offline(Request request, Optional<String> known) {
-        return known.filter(request.cache()::has)
-                .map(commit -> request.cached(commit, options.offline()))
-                .orElseThrow(() -> HubFailure.missing(
-                        request.model(),
-                        "revision " + request.revision() + " is not in the cache " + options.cache() + ", and "
-                                + options.offline() + " allows no download"));
-    }
-
-    private Snapshot withoutNetwork(Request request, Optional<String> known, boolean whole, IOException trouble) {
-        String cause = options.endpoint() + " " + HubFailure.reason(trouble);
-        if (whole) {
-            log.warn("model {}: {}; what the cache has of {} is used", request.model(), cause, request.revision());
-            return request.cached(known.orElseThrow(), "");
-        }
-        throw HubFailure.network(
-                request.model(),
-                cause + ", and the cache " + options.cache() + " has not all of revision " + request.revision()
-                        + (known.isPresent() ? " (HF_HUB_OFFLINE=1 takes what it has)" : ""),
-                trouble);
-    }
-
-    private Snapshot online(Request request, Listing listing, Progress progress) {
         boolean loaded = false;
-        for (String file : request.files()) {
-            loaded |= load(request, listing, file, progress);
+        for (String file : files) {
+            loaded |= load(model, cache, listing, file, progress);
         }
         if (loaded) {
-            load(request, listing, Licence.CARD, Progress.NONE);
+            load(model, cache, listing, Licence.CARD, Progress.NONE);
         }
         // Last, so that without a network the revision stays what was whole.
-        request.cache().name(request.revision(), listing.commit());
-        return request.snapshot(listing.commit(), listing.licence(), "");
+        cache.name(revision, listing.commit());
+        return new Snapshot(model, listing.commit(), listing.licence(), cache.files(listing.commit(), files), "");
     }
 
     /** @return whether the cache lacked the file */
-    private boolean load(Request request, Listing listing, String file, Progress progress) {
-        HubCache cache = request.cache();
+    private boolean load(String model, HubCache cache, Listing listing, String file, Progress progress) {
         if (cache.knows(listing.commit(), List.of(file))) {
             return false;
         }
@@ -128,14 +99,13 @@ public final class HuggingFaceHub {
             cache.markLack(listing.commit(), file);
             return false;
         }
-        RemoteFile remote;
         try {
-            remote = hub.find(request.model(), listing.commit(), file);
+            RemoteFile remote = hub.find(model, listing.commit(), file);
+            new BlobDownload(hub, cache, remote, progress).run();
+            cache.link(remote.etag(), listing.commit(), file);
+            return true;
         } catch (IOException e) {
-            throw HubFailure.network(request.model(), options.endpoint() + " " + HubFailure.reason(e), e);
+            throw HubFailure.storage(model, options.endpoint() + " " + HubFailure.reason(e), e);
         }
-        new BlobDownload(hub, cache, remote, progress).run();
-        cache.link(remote.etag(), listing.commit(), file);
-        return true;
     }
 }

@@ -2,8 +2,6 @@ package io.flowcut.activities.models.hub;
 
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -15,19 +13,12 @@ import java.util.Map;
  *     empty where the hub was asked
  */
 public record Snapshot(String model, String commit, String licence, Map<String, Path> files, String offline) {
-    public Snapshot {
-        files = Collections.unmodifiableMap(new LinkedHashMap<>(files));
-    }
-
     /** @throws FlowCutException of type MissingModel that says why it is not there */
     public Path file(String name) {
         Path file = files.get(name);
         if (file == null) {
-            throw HubFailure.missing(
-                    model,
-                    offline.isEmpty()
-                            ? "has no " + name
-                            : name + " is not in the cache, and " + offline + " allows no download");
+            String uncached = name + " is not in the cache, and " + offline + " allows no download";
+            throw HubFailure.missing(model, offline.isEmpty() ? "has no " + name : uncached);
         }
         return file;
     }

@@ -1,5 +1,8 @@
 package io.flowcut.activities.models.runtime;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
@@ -19,14 +22,9 @@ public final class BatchSize {
     private final String what;
     private final AtomicInteger size;
 
-    /**
-     * @param what names the items in the log
-     * @param size items at a time to begin with
-     */
+    /** @param what names the items in the log */
     public BatchSize(String what, int size) {
-        if (size < 1) {
-            throw new IllegalArgumentException("a batch of " + size);
-        }
+        checkArgument(size >= 1, "a batch of %s", size);
         this.what = what;
         this.size = new AtomicInteger(size);
     }
@@ -49,13 +47,10 @@ public final class BatchSize {
     public <I, O> List<O> run(List<I> items, Function<List<I>, List<O>> network) {
         List<O> results = new ArrayList<>(items.size());
         while (results.size() < items.size()) {
-            int used = size.get();
-            List<I> slice = items.subList(results.size(), Math.min(items.size(), results.size() + used));
+            List<I> slice = items.subList(results.size(), Math.min(items.size(), results.size() + size.get()));
             try {
                 List<O> some = network.apply(slice);
-                if (some.size() != slice.size()) {
-                    throw new IllegalStateException(some.size() + " results for " + slice.size() + " " + what);
-                }
+                checkState(some.size() == slice.size(), "%s results for %s %s", some.size(), slice.size(), what);
                 results.addAll(some);
             } catch (RuntimeException e) {
                 boolean full = e instanceof FlowCutException known

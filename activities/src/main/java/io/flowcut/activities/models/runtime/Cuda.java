@@ -4,6 +4,7 @@ import ai.djl.util.cuda.CudaUtils;
 import com.google.common.base.Suppliers;
 import com.sun.jna.NativeLibrary;
 import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.workflows.error.FlowCutException;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -39,24 +40,21 @@ public record Cuda(int gpus, Optional<String> obstacle) {
     }
 
     private static Cuda probe() {
+        boolean hasDeviceFile = hasDeviceFile(Path.of("/dev"));
+        // Where pip puts the runtime that belongs to its PyTorch.
+        Stream<Path> ofPip =
+                folders("PYTORCH_LIBRARY_PATH").map(torch -> torch.resolve("../../nvidia/cuda_runtime/lib"));
         try {
             // JNA finds libcudart.so.12 under the name cudart only in folders that it is told of.
-            runtimeFolders().forEach(folder -> NativeLibrary.addSearchPath(RUNTIME, folder.toString()));
+            Stream.concat(ofPip, folders("LD_LIBRARY_PATH"))
+                    .forEach(folder -> NativeLibrary.addSearchPath(RUNTIME, folder.toString()));
         } catch (LinkageError e) {
             log.debug("JNA does not load", e);
-            String cause =
-                    NativeLibraries.failure("JNA, which looks for CUDA,", e).getMessage();
-            return new Cuda(0, Optional.ofNullable(cause).filter(any -> hasDeviceFile(Path.of("/dev"))));
+            FlowCutException failure = NativeLibraries.failure("JNA, which looks for CUDA,", e);
+            return new Cuda(0, Optional.ofNullable(hasDeviceFile ? failure.getMessage() : null));
         }
         int gpus = CudaUtils.getGpuCount();
-        return new Cuda(gpus, gpus > 0 ? Optional.empty() : obstacle(DRIVER, hasDeviceFile(Path.of("/dev"))));
-    }
-
-    /** Where pip puts the runtime that belongs to its PyTorch, and where the user says that libraries are. */
-    private static Stream<Path> runtimeFolders() {
-        return Stream.concat(
-                folders("PYTORCH_LIBRARY_PATH").map(torch -> torch.resolve("../../nvidia/cuda_runtime/lib")),
-                folders("LD_LIBRARY_PATH"));
+        return new Cuda(gpus, gpus > 0 ? Optional.empty() : obstacle(DRIVER, hasDeviceFile));
     }
 
     private static Stream<Path> folders(String variable) {
@@ -74,10 +72,9 @@ public record Cuda(int gpus, Optional<String> obstacle) {
     static Optional<String> obstacle(String driverName, boolean hasDeviceFile) {
         Optional<NativeLibrary> driver = library(driverName);
         if (driver.isEmpty()) {
-            return Optional.of(
-                            "the NVIDIA driver's " + driverName + " is not found; install the driver, or add its folder"
-                                    + " to LD_LIBRARY_PATH (on GKE: /usr/local/nvidia/lib64)")
-                    .filter(any -> hasDeviceFile);
+            String missing = "the NVIDIA driver's " + driverName + " is not found; install the driver, or add its"
+                    + " folder to LD_LIBRARY_PATH (on GKE: /usr/local/nvidia/lib64)";
+            return hasDeviceFile ? Optional.of(missing) : Optional.empty();
         }
         int status = driver.get().getFunction("cuInit").invokeInt(new Object[] {0});
         if (status != 0) {

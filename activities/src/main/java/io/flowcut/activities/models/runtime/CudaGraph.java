@@ -5,13 +5,16 @@ import ai.onnx.proto.OnnxMl.GraphProto;
 import ai.onnx.proto.OnnxMl.ModelProto;
 import ai.onnx.proto.OnnxMl.NodeProto;
 import ai.onnx.proto.OnnxMl.TensorProto;
+import ai.onnx.proto.OnnxMl.TensorShapeProto;
 import ai.onnx.proto.OnnxMl.ValueInfoProto;
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -46,10 +49,8 @@ public final class CudaGraph {
         }
         ModelProto lowered = lower(own);
         // A kernel for each node also shows that the older opset has all operators and types of this graph.
-        return lowered.getGraph().getNodeList().stream().noneMatch(CudaGraph::needsItsOpset)
-                        && CudaKernels.missing(lowered).isEmpty()
-                ? lowered
-                : own;
+        boolean fits = lowered.getGraph().getNodeList().stream().noneMatch(CudaGraph::needsItsOpset);
+        return fits && CudaKernels.missing(lowered).isEmpty() ? lowered : own;
     }
 
     private static ModelProto lower(ModelProto model) {
@@ -68,14 +69,12 @@ public final class CudaGraph {
         List<AttributeProto> attributes = new ArrayList<>(node.getAttributeList());
         switch (node.getOpType()) {
             case "Gelu" -> {
-                boolean tanh =
-                        attributes.removeIf(one -> one.getS().toStringUtf8().equals("tanh"));
+                boolean tanh = attributes.removeIf(one -> text(one).equals("tanh"));
                 node.setDomain(CONTRIB).setOpType(tanh ? "FastGelu" : "Gelu");
                 attributes.clear();
             }
             // Linear is the default, which had another name.
-            case "GridSample" ->
-                attributes.removeIf(one -> one.getS().toStringUtf8().equals("linear"));
+            case "GridSample" -> attributes.removeIf(one -> text(one).equals("linear"));
             case "Cast", "CastLike" -> attributes.removeIf(one -> one.getName().equals("saturate"));
             case "AveragePool" ->
                 attributes.removeIf(one -> one.getName().equals("dilations")
@@ -87,13 +86,15 @@ public final class CudaGraph {
 
     private static boolean needsItsOpset(NodeProto node) {
         String operator = node.getOpType();
+        Predicate<AttributeProto> isNewer = one -> NEWER_MODES.contains(text(one))
+                || (operator.equals("GridSample") && text(one).equals("cubic"))
+                || (operator.equals("AveragePool") && one.getName().equals("dilations"));
         return NOT_LOWERED.contains(operator)
-                || node.getAttributeList().stream()
-                        .anyMatch(one -> NEWER_MODES.contains(one.getS().toStringUtf8())
-                                || (operator.equals("GridSample")
-                                        && one.getS().toStringUtf8().equals("cubic"))
-                                || (operator.equals("AveragePool")
-                                        && one.getName().equals("dilations")));
+                || node.getAttributeList().stream().anyMatch(isNewer);
+    }
+
+    private static String text(AttributeProto attribute) {
+        return attribute.getS().toStringUtf8();
     }
 
     /** Of graphs that {@link OnnxGraph} wrote, more is known than their nodes say. */
@@ -121,10 +122,9 @@ public final class CudaGraph {
         OnnxGraph part = new OnnxGraph("resize");
         Value images = part.floatInput("images");
         Value sizes = part.floatInput("sizes");
+        Value rows = filter(images, sizes, 2);
         part.output(
-                "resized",
-                filter(images, sizes, 2)
-                        .matMul(images.matMul(filter(images, sizes, 3).transpose(1, 0))));
+                "resized", rows.matMul(images.matMul(filter(images, sizes, 3).transpose(1, 0))));
 
         String output = resize.getOutput(0);
         Map<String, String> ports =
@@ -176,15 +176,11 @@ public final class CudaGraph {
                 shape.setInt64Data(0, 0);
             }
         }
-        graph.getInputBuilderList().forEach(CudaGraph::anyBatch);
-        graph.getOutputBuilderList().forEach(CudaGraph::anyBatch);
-    }
-
-    private static void anyBatch(ValueInfoProto.Builder port) {
-        port.getTypeBuilder()
-                .getTensorTypeBuilder()
-                .getShapeBuilder()
-                .getDimBuilder(0)
-                .setDimParam("batch");
+        for (ValueInfoProto.Builder port :
+                Iterables.concat(graph.getInputBuilderList(), graph.getOutputBuilderList())) {
+            TensorShapeProto.Builder shape =
+                    port.getTypeBuilder().getTensorTypeBuilder().getShapeBuilder();
+            shape.getDimBuilder(0).setDimParam("batch");
+        }
     }
 }

@@ -5,6 +5,8 @@ import ai.onnx.proto.OnnxMl.GraphProto;
 import ai.onnx.proto.OnnxMl.ModelProto;
 import ai.onnx.proto.OnnxMl.NodeProto;
 import ai.onnx.proto.OnnxMl.TensorProto.DataType;
+import ai.onnx.proto.OnnxMl.ValueInfoProto;
+import com.google.common.collect.Iterables;
 import com.google.common.io.Resources;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.workflows.error.FlowCutException;
@@ -17,11 +19,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Which nodes of a graph ONNX Runtime's CUDA provider has no kernel for, by a table that names its source. This needs no GPU. */
 public final class CudaKernels {
@@ -60,9 +60,9 @@ public final class CudaKernels {
     static Map<String, Integer> missing(ModelProto model) {
         GraphProto graph = model.getGraph();
         Map<String, Integer> types = new HashMap<>();
-        Stream.concat(graph.getInputList().stream(), graph.getValueInfoList().stream())
-                .forEach(value -> types.put(
-                        value.getName(), value.getType().getTensorType().getElemType()));
+        for (ValueInfoProto value : Iterables.concat(graph.getInputList(), graph.getValueInfoList())) {
+            types.put(value.getName(), value.getType().getTensorType().getElemType());
+        }
         graph.getInitializerList().forEach(weight -> types.put(weight.getName(), weight.getDataType()));
         Set<String> constants = new HashSet<>(Set.of(""));
         graph.getInitializerList().forEach(weight -> constants.add(weight.getName()));
@@ -101,12 +101,10 @@ public final class CudaKernels {
     /** Most operators give the type of their data. */
     private static int outputType(NodeProto node, int output, int data, Map<String, Integer> types) {
         return switch (node.getOpType()) {
-            case "Cast" -> attribute(node, "to").map(to -> (int) to.getI()).orElse(0);
+            case "Cast" -> (int) attribute(node, "to").getI();
             case "CastLike" -> types.getOrDefault(node.getInput(1), 0);
             case "Constant", "ConstantOfShape" ->
-                attribute(node, "value")
-                        .map(value -> value.getT().getDataType())
-                        .orElse(0);
+                attribute(node, "value").getT().getDataType();
             case "Shape", "Size", "ArgMax", "ArgMin", "NonZero", "NonMaxSuppression" -> DataType.INT64_VALUE;
             case "TopK", "MaxPool" -> output == 0 ? data : DataType.INT64_VALUE;
             case "Equal", "Less", "LessOrEqual", "Greater", "GreaterOrEqual", "IsNaN", "IsInf" -> DataType.BOOL_VALUE;
@@ -117,10 +115,11 @@ public final class CudaKernels {
         };
     }
 
-    private static Optional<AttributeProto> attribute(NodeProto node, String name) {
+    private static AttributeProto attribute(NodeProto node, String name) {
         return node.getAttributeList().stream()
                 .filter(one -> one.getName().equals(name))
-                .findFirst();
+                .findFirst()
+                .orElse(AttributeProto.getDefaultInstance());
     }
 
     /** 0 where the model has no operators of this domain. */

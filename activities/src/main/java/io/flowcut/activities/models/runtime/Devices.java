@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.runtime;
 
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +32,7 @@ public final class Devices {
      * @throws FlowCutException of type Config when it asks for a GPU that no engine can use
      */
     public Devices(String key, String setting, Engines engines) {
-        this(
-                key,
-                setting,
-                Cuda::ofThisMachine,
-                engine -> engines.cudaObstacle(engine, new ComputeDevice(index(setting))));
+        this(key, setting, Cuda::ofThisMachine, name -> engines.cudaObstacle(name, gpu(setting)));
     }
 
     /** @param engineObstacles by the name of an engine, why it cannot use CUDA */
@@ -49,8 +44,7 @@ public final class Devices {
         Map<String, Optional<String>> known = new ConcurrentHashMap<>();
         this.engineObstacles = engine -> known.computeIfAbsent(engine, engineObstacles);
         if (!setting.matches(ComputeDevice.PATTERN)) {
-            throw new FlowCutException(
-                    ErrorType.CONFIG, key + ": " + setting + " is not allowed; allowed: auto, cpu, gpu or gpu:N");
+            throw FlowCutException.config(key + ": " + setting + " is not allowed; allowed: auto, cpu, gpu or gpu:N");
         }
         if (setting.startsWith("gpu")) {
             requireGpu();
@@ -62,7 +56,7 @@ public final class Devices {
         if (found.obstacle().isPresent()) {
             throw unavailable(found.obstacle().get());
         }
-        if (index(setting) >= found.gpus()) {
+        if (gpu(setting).gpu() >= found.gpus()) {
             throw unavailable("this machine shows " + found.describe() + "; allowed here: auto, cpu");
         }
         List<String> obstacles = Engines.ALL.stream()
@@ -92,7 +86,7 @@ public final class Devices {
         }
         Optional<String> obstacle = obstacle(engine);
         if (obstacle.isEmpty()) {
-            return cuda.get().gpus() == 0 ? ComputeDevice.CPU : new ComputeDevice(index(setting));
+            return cuda.get().gpus() == 0 ? ComputeDevice.CPU : gpu(setting);
         }
         if (!setting.equals("auto")) {
             throw unavailable(obstacle.get());
@@ -103,11 +97,11 @@ public final class Devices {
         return ComputeDevice.CPU;
     }
 
-    private static int index(String setting) {
-        return setting.startsWith("gpu:") ? Integer.parseInt(setting.substring("gpu:".length())) : 0;
+    private static ComputeDevice gpu(String setting) {
+        return new ComputeDevice(setting.startsWith("gpu:") ? Integer.parseInt(setting.substring("gpu:".length())) : 0);
     }
 
     private FlowCutException unavailable(String why) {
-        return new FlowCutException(ErrorType.CONFIG, key + ": " + setting + " is not available: " + why);
+        return FlowCutException.config(key + ": " + setting + " is not available: " + why);
     }
 }

@@ -37,19 +37,17 @@ public final class EngineFailures {
     }
 
     static FlowCutException ofRunning(String model, String inputs, Exception e) {
-        return new FlowCutException(
-                passing(e).orElse(ErrorType.BAD_MODEL),
-                model + ": the network fails on " + inputs + ": " + reason(e),
-                e);
+        ErrorType type = passing(e).orElse(ErrorType.BAD_MODEL);
+        return new FlowCutException(type, model + ": the network fails on " + inputs + ": " + reason(e), e);
     }
 
     /** What an engine's failure is when it is no fault of the model, so that a later attempt may succeed. */
     public static Optional<ErrorType> passing(Throwable thrown) {
-        return isOutOfMemory(thrown)
-                ? Optional.of(ErrorType.OUT_OF_MEMORY)
-                : says(thrown, DEVICE_FAILURES) && !says(thrown, List.of("no kernel image"))
-                        ? Optional.of(ErrorType.DEVICE)
-                        : Optional.empty();
+        if (isOutOfMemory(thrown)) {
+            return Optional.of(ErrorType.OUT_OF_MEMORY);
+        }
+        boolean ofDevice = says(thrown, DEVICE_FAILURES) && !says(thrown, List.of("no kernel image"));
+        return ofDevice ? Optional.of(ErrorType.DEVICE) : Optional.empty();
     }
 
     /** Whether an engine says, in its own words, that memory ran out. */

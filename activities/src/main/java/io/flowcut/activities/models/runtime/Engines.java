@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.runtime;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
 import ai.djl.engine.Engine;
@@ -37,8 +38,6 @@ public final class Engines {
 
     public static final List<String> ALL = List.of(ONNX_RUNTIME, PYTORCH);
 
-    private static final String GRAPH_OPTIMIZER = "ai.djl.pytorch.graph_optimizer";
-
     private static final Logger log = LoggerFactory.getLogger(Engines.class);
 
     /** Of the process, as PyTorch's cache is. */
@@ -49,23 +48,17 @@ public final class Engines {
     /**
      * Prepares the engines and loads none.
      *
-     * @param threads threads that one network may use; 0 = one per core. It counts for engines that are not loaded
-     *     yet
+     * @param threads threads that one network may use; 0 = one per core. It counts for engines that are not loaded yet
      */
     public Engines(int threads) {
-        if (threads < 0) {
-            throw new IllegalArgumentException("threads must not be negative: " + threads);
-        }
+        checkArgument(threads >= 0, "threads must not be negative: %s", threads);
         System.setProperty("ai.djl.offline", "true");
         System.setProperty("OPT_OUT_TRACKING", "true");
         // Else every ONNX model would load PyTorch for array operations, of which none are used here.
         System.setProperty("ai.djl.onnx.disable_alternative", "true");
         this.threads = threads > 0 ? threads : Runtime.getRuntime().availableProcessors();
-        // It watches the first call and rewrites the graph in the second, which takes RAFT a second and makes nothing
-        // faster.
-        if (System.getProperty(GRAPH_OPTIMIZER) == null) {
-            System.setProperty(GRAPH_OPTIMIZER, "false");
-        }
+        // It rewrites the graph in the second call, which takes RAFT a second and makes nothing faster.
+        System.getProperties().putIfAbsent("ai.djl.pytorch.graph_optimizer", "false");
         System.setProperty("ai.djl.pytorch.num_threads", Integer.toString(this.threads));
         // Each graph has threads of its own, so the pools of the process would only be idle.
         System.setProperty("ai.djl.onnxruntime.num_threads", "1");
@@ -120,14 +113,14 @@ public final class Engines {
 
     /** Why an engine cannot use a GPU that {@link Cuda} shows, and what to install; empty when it can. */
     Optional<String> cudaObstacle(String name, ComputeDevice gpu) {
-        return missingCuda(name).or(() -> failingKernel(name, gpu));
-    }
-
-    private Optional<String> failingKernel(String name, ComputeDevice gpu) {
+        Optional<String> missing = missingCuda(name);
+        if (missing.isPresent()) {
+            return missing;
+        }
+        if (name.equals(PYTORCH)) {
+            pyTorchUsedGpu = true;
+        }
         try {
-            if (name.equals(PYTORCH)) {
-                pyTorchUsedGpu = true;
-            }
             TestKernel.run(this, name, gpu);
             return Optional.empty();
         } catch (FlowCutException e) {
@@ -156,8 +149,7 @@ public final class Engines {
     public static Runnable useOneThread() {
         int threads = JniUtils.getNumThreads();
         JniUtils.setNumThreads(1);
-        // The number holds for its caller, and for threads that use PyTorch for the first time later. These get the old
-        // one back.
+        // The number also holds for threads that first use PyTorch later, so another thread sets it back for them.
         CompletableFuture.runAsync(() -> JniUtils.setNumThreads(threads), work -> new Thread(work).start())
                 .join();
         return () -> JniUtils.setNumThreads(threads);

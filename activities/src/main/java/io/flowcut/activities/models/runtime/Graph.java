@@ -9,12 +9,11 @@ import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
-import ai.djl.translate.NoBatchifyTranslator;
+import ai.djl.translate.NoopTranslator;
 import ai.djl.translate.TranslateException;
-import ai.djl.translate.TranslatorContext;
 import ai.onnx.proto.OnnxMl.ModelProto;
 import ai.onnxruntime.OrtException;
-import ai.onnxruntime.OrtSession;
+import ai.onnxruntime.OrtSession.SessionOptions;
 import ai.onnxruntime.platform.Fp16Conversions;
 import com.google.common.primitives.Floats;
 import io.flowcut.activities.base.natives.NativeLibraries;
@@ -38,9 +37,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.commons.lang3.function.FailableConsumer;
 import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.PointerScope;
+import org.jspecify.annotations.Nullable;
 
 /** A network that an engine runs from a file, in ONNX or TorchScript. Thread-safe. */
 public final class Graph implements TensorNetwork {
@@ -49,56 +50,62 @@ public final class Graph implements TensorNetwork {
 
     private final Model model;
 
-    private Graph(Model model) {
-        this.model = model;
-    }
-
     private interface Source {
-        void loadInto(Model model, Map<String, Object> options)
-                throws IOException, MalformedModelException, OrtException;
+        void loadInto(Model model, Map<String, Object> options) throws IOException, MalformedModelException;
     }
 
-    private interface Settings {
-        void apply(OrtSession.SessionOptions session) throws OrtException;
+    /** @param settings of ONNX Runtime's session; null for DJL's own */
+    private Graph(
+            Placement placement, @Nullable FailableConsumer<SessionOptions, OrtException> settings, Source source) {
+        model = placement.engine().newModel("model", placement.device().djl());
+        // With mapLocation, TorchScript that was saved on a GPU opens on a machine without one.
+        Map<String, Object> options = new HashMap<>(
+                Map.of("mapLocation", "true", "intraOpNumThreads", Integer.toString(placement.threads())));
+        try (SessionOptions session = settings == null ? null : new SessionOptions()) {
+            if (settings != null) {
+                settings.accept(session);
+                options.put("sessionOptions", session);
+            }
+            source.loadInto(model, options);
+        } catch (IOException | MalformedModelException | OrtException | RuntimeException e) {
+            model.close();
+            throw new EngineException(e);
+        }
     }
 
     /** Loads the graph of a model folder. */
     public static Graph load(ModelFolder folder, Placement placement) {
         // Without VNNI, x86 adds two products of bytes in 16 bits, which weights of more than 7 bits overflow. The
-        // engine's remedy ends the
-        // process where weights have no zero point, so it is only for graphs whose card says that they were quantised.
+        // engine's remedy ends the process where weights have no zero point, so only quantised graphs get it.
         boolean quantised = folder.card().precision() == ModelCard.Precision.INT8
                 && folder.engine() == ModelFolder.Engine.ONNX_RUNTIME;
         Source source = source(folder.modelFile(), placement);
-        return load(
+        return new Graph(
                 placement,
-                quantised ? with(session -> session.addConfigEntry("session.x64quantprecision", "1"), source) : source);
+                quantised ? session -> session.addConfigEntry("session.x64quantprecision", "1") : null,
+                source);
     }
 
     public static Graph load(Path file, Placement placement) {
-        return load(placement, source(file, placement));
+        return new Graph(placement, null, source(file, placement));
     }
 
     /** Loads a model that ships with the program. */
     static Graph load(ShippedModel shipped, Placement placement) {
         // An arena would keep the buffers of as many calls as ever ran side by side, through all other steps.
-        Settings noArena = session -> {
+        FailableConsumer<SessionOptions, OrtException> noArena = session -> {
             session.setCPUArenaAllocator(false);
             session.setMemoryPatternOptimization(false);
         };
-        return load(placement, with(noArena, (model, options) -> {
+        boolean cuda = placement.device().isGpu();
+        return new Graph(placement, noArena, (model, options) -> {
             byte[] graph = shipped.read();
-            loadBytes(
-                    placement.device().isGpu()
-                            ? CudaGraph.of(ModelProto.parseFrom(graph)).toByteArray()
-                            : graph,
-                    model,
-                    options);
-        }));
+            loadBytes(cuda ? CudaGraph.of(ModelProto.parseFrom(graph)).toByteArray() : graph, model, options);
+        });
     }
 
     static Graph load(byte[] onnx, Placement placement) {
-        return load(placement, (model, options) -> loadBytes(onnx, model, options));
+        return new Graph(placement, null, (model, options) -> loadBytes(onnx, model, options));
     }
 
     private static Source source(Path file, Placement placement) {
@@ -119,31 +126,6 @@ public final class Graph implements TensorNetwork {
         model.load(new ByteArrayInputStream(graph), options);
         // DJL makes an empty folder for a model from a stream, and removes it only at an orderly exit.
         Files.delete(model.getModelPath());
-    }
-
-    private static Source with(Settings settings, Source source) {
-        return (model, options) -> {
-            try (OrtSession.SessionOptions session = new OrtSession.SessionOptions()) {
-                settings.apply(session);
-                options.put("sessionOptions", session);
-                source.loadInto(model, options);
-            }
-        };
-    }
-
-    private static Graph load(Placement placement, Source source) {
-        Model model = placement.engine().newModel("model", placement.device().djl());
-        try {
-            // With mapLocation, TorchScript that was saved on a GPU opens on a machine without one.
-            source.loadInto(
-                    model,
-                    new HashMap<>(
-                            Map.of("mapLocation", "true", "intraOpNumThreads", Integer.toString(placement.threads()))));
-            return new Graph(model);
-        } catch (IOException | MalformedModelException | OrtException | RuntimeException e) {
-            model.close();
-            throw new EngineException(e);
-        }
     }
 
     @Override
@@ -186,37 +168,23 @@ public final class Graph implements TensorNetwork {
 
     private List<Tensor> run(Function<NDManager, NDList> inputs) {
         NativeLibraries.load();
-        // The scope frees the native copies of the inputs. A predictor is cheap, and is not thread-safe.
+        // The scope frees the native copies of the inputs. The outputs belong to the manager of the inputs.
+        // A predictor is cheap, and is not thread-safe.
         try (PointerScope scope = new PointerScope();
-                Predictor<Function<NDManager, NDList>, List<Tensor>> predictor = model.newPredictor(new Tensors())) {
-            return predictor.predict(inputs);
+                NDManager manager = model.getNDManager().newSubManager();
+                Predictor<NDList, NDList> predictor = model.newPredictor(new NoopTranslator())) {
+            // Users' graphs may have further outputs of other types, which no step reads.
+            return predictor.predict(inputs.apply(manager)).stream()
+                    .takeWhile(array -> NUMBERS.contains(array.getDataType()))
+                    .map(array -> new Tensor(array.getShape().getShape(), floats(array)))
+                    .toList();
         } catch (TranslateException e) {
             throw new EngineException(e);
         }
     }
 
-    /** Hands tensors over as they are. The first axis is the batch already, so nothing is stacked. */
-    private static final class Tensors implements NoBatchifyTranslator<Function<NDManager, NDList>, List<Tensor>> {
-        @Override
-        public NDList processInput(TranslatorContext context, Function<NDManager, NDList> inputs) {
-            return inputs.apply(context.getNDManager());
-        }
-
-        @Override
-        public List<Tensor> processOutput(TranslatorContext context, NDList outputs) {
-            // Users' graphs may have further outputs of other types, which no step reads.
-            return outputs.stream()
-                    .takeWhile(array -> NUMBERS.contains(array.getDataType()))
-                    .map(array -> new Tensor(array.getShape().getShape(), floats(array)))
-                    .toList();
-        }
-
-        private static float[] floats(NDArray array) {
-            if (array.getDataType() == DataType.FLOAT32 || array.getDataType() == DataType.FLOAT16) {
-                return array.toFloatArray();
-            }
-            return Floats.toArray(Arrays.asList(array.toArray()));
-        }
+    private static float[] floats(NDArray array) {
+        return array.getDataType().isFloating() ? array.toFloatArray() : Floats.toArray(Arrays.asList(array.toArray()));
     }
 
     @Override

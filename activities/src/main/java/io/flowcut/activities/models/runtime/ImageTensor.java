@@ -40,35 +40,24 @@ public final class ImageTensor {
      *     last row and column are repeated there
      */
     public Tensor of(List<RgbImage> images, int height, int width) {
-        int rows = padded(height);
-        int columns = padded(width);
+        int rows = (height + multiple - 1) / multiple * multiple;
+        int columns = (width + multiple - 1) / multiple * multiple;
         float[] values = new float[images.size() * CHANNELS * rows * columns];
-        for (int i = 0; i < images.size(); i++) {
-            RgbImage image = images.get(i);
+        int to = 0;
+        for (RgbImage image : images) {
             byte[] pixels = resized(image.pixels(), image.height(), image.width(), height, width);
-            fill(pixels, height, width, values, i * CHANNELS * rows * columns);
-        }
-        return new Tensor(new long[] {images.size(), CHANNELS, rows, columns}, values);
-    }
-
-    private int padded(int side) {
-        return (side + multiple - 1) / multiple * multiple;
-    }
-
-    private void fill(byte[] pixels, int height, int width, float[] values, int start) {
-        int rows = padded(height);
-        int columns = padded(width);
-        for (int channel = 0, to = start; channel < CHANNELS; channel++) {
-            float[] table = levels[channel];
-            for (int y = 0; y < rows; y++) {
-                int row = CHANNELS * Math.min(y, height - 1) * width + channel;
-                for (int x = 0; x < width; x++) {
-                    values[to++] = table[pixels[row + CHANNELS * x] & 0xff];
+            for (int channel = 0; channel < CHANNELS; channel++) {
+                float[] table = levels[channel];
+                for (int y = 0; y < rows; y++, to += columns) {
+                    int row = CHANNELS * Math.min(y, height - 1) * width + channel;
+                    for (int x = 0; x < width; x++) {
+                        values[to + x] = table[pixels[row + CHANNELS * x] & 0xff];
+                    }
+                    Arrays.fill(values, to + width, to + columns, values[to + width - 1]);
                 }
-                Arrays.fill(values, to, to + columns - width, values[to - 1]);
-                to += columns - width;
             }
         }
+        return new Tensor(new long[] {images.size(), CHANNELS, rows, columns}, values);
     }
 
     /** An image of any number of channels at another size: area means where it shrinks, bicubic where it grows. */
@@ -77,12 +66,12 @@ public final class ImageTensor {
             return source;
         }
         int channels = source.length / (rows * columns);
-        boolean shrinks = (long) height * width < (long) rows * columns;
+        int method =
+                (long) height * width < (long) rows * columns ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_CUBIC;
         try (Mat full = PlaneFilter.mat(source, columns, rows, channels);
                 Mat target = new Mat();
                 Size size = new Size(width, height)) {
-            opencv_imgproc.resize(
-                    full, target, size, 0, 0, shrinks ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_CUBIC);
+            opencv_imgproc.resize(full, target, size, 0, 0, method);
             return PlaneFilter.bytes(target);
         }
     }

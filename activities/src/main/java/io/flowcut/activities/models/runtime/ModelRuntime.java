@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.runtime;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,6 +24,14 @@ import java.util.function.Supplier;
 public final class ModelRuntime implements AutoCloseable {
     /** As the number of calls at once, for ONNX: each call keeps to one core, so none waits, and results do not depend on the cores. */
     public static final int ONE_CALL_A_CORE = 0;
+
+    /** The same, and each call runs on its caller's thread. */
+    private static final int ON_THE_CALLER = -1;
+
+    private static final ThreadFactory INFERENCE = new ThreadFactoryBuilder()
+            .setNameFormat("flowcut-inference")
+            .setDaemon(true)
+            .build();
 
     /** How long a model stays loaded that no step uses. */
     private static final Duration UNUSED = Duration.ofMinutes(30);
@@ -41,17 +51,6 @@ public final class ModelRuntime implements AutoCloseable {
      * would get threads and buffers of its own there. Callers meanwhile decode, cut and refine.
      */
     private final Map<Integer, ExecutorService> inference = new ConcurrentHashMap<>();
-
-    private Executor threads(int calls) {
-        return inference.computeIfAbsent(
-                calls, count -> Executors.newFixedThreadPool(count, ModelRuntime::inferenceThread));
-    }
-
-    private static Thread inferenceThread(Runnable work) {
-        Thread thread = new Thread(work, "flowcut-inference");
-        thread.setDaemon(true);
-        return thread;
-    }
 
     /**
      * Loads no model.
@@ -92,12 +91,11 @@ public final class ModelRuntime implements AutoCloseable {
             return loader.apply(folder, placement);
         };
 
+        SharedModels shared = cached.computeIfAbsent(folder.card().kind(), kind -> new SharedModels(0, UNUSED));
+        Supplier<Network<N>> network =
+                () -> create(folder.path().toString(), folder.engine().djlName(), checked, callsAtOnce);
         // The card in the folder has the digest of the weights.
-        Lease<Network<N>> network = cached.computeIfAbsent(folder.card().kind(), kind -> new SharedModels(0, UNUSED))
-                .lease(
-                        folder,
-                        () -> create(folder.path().toString(), folder.engine().djlName(), checked, callsAtOnce));
-        return new Model<>(folder, network, engines.threads());
+        return new Model<>(folder, shared.lease(folder, network), engines.threads());
     }
 
     /**
@@ -135,28 +133,22 @@ public final class ModelRuntime implements AutoCloseable {
     }
 
     private Network<Graph> graph(String name, Function<Placement, Graph> loader) {
-        return keep(new Network<>(
-                name,
-                () -> placement(Engines.ONNX_RUNTIME, 1),
-                loader,
-                device -> device.isGpu() ? threads(1) : Runnable::run,
-                Engines::releaseGpuCache));
+        return keep(create(name, Engines.ONNX_RUNTIME, loader, ON_THE_CALLER));
     }
 
     private <N extends AutoCloseable> Network<N> create(
             String name, String engine, Function<Placement, N> loader, int callsAtOnce) {
-        boolean sideBySide = callsAtOnce == ONE_CALL_A_CORE;
-        int calls = sideBySide ? engines.threads() : callsAtOnce;
-        return new Network<>(
-                name,
-                () -> placement(engine, sideBySide ? 1 : engines.threads()),
-                loader,
-                device -> threads(device.isGpu() ? 1 : calls),
-                Engines::releaseGpuCache);
+        int threads = callsAtOnce > 0 ? engines.threads() : 1;
+        Supplier<Placement> placement = () -> new Placement(engines, engine, devices.of(engine), threads);
+        Function<ComputeDevice, Executor> executors = device -> executor(device.isGpu() ? 1 : callsAtOnce);
+        return new Network<>(name, placement, loader, executors, Engines::releaseGpuCache);
     }
 
-    private Placement placement(String engine, int threads) {
-        return new Placement(engines, engine, devices.of(engine), threads);
+    private Executor executor(int callsAtOnce) {
+        int calls = callsAtOnce == ONE_CALL_A_CORE ? engines.threads() : callsAtOnce;
+        return callsAtOnce == ON_THE_CALLER
+                ? Runnable::run
+                : inference.computeIfAbsent(calls, count -> Executors.newFixedThreadPool(count, INFERENCE));
     }
 
     private <N extends AutoCloseable> Network<N> keep(Network<N> network) {

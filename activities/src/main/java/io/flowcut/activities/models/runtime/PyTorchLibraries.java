@@ -4,6 +4,7 @@ import ai.djl.engine.Engine;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -11,9 +12,9 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,24 +66,16 @@ final class PyTorchLibraries {
         if (!Files.isDirectory(folder)) {
             fetch(folder);
         }
-        List<URL> jars = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {
-            for (Path jar : files.sorted().toList()) {
-                jars.add(jar.toUri().toURL());
-            }
+            return FileUtils.toURLs(files.sorted().map(Path::toFile).toArray(File[]::new));
         }
-        return jars.toArray(new URL[0]);
     }
 
     /** The folder that holds {@code lib}, in which this class lies. */
     private static Path program() {
         try {
-            Path jar = Path.of(Engines.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-            return jar.resolveSibling("..").normalize();
+            URL jar = Engines.class.getProtectionDomain().getCodeSource().getLocation();
+            return Path.of(jar.toURI()).resolveSibling("..").normalize();
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }
@@ -98,22 +91,15 @@ final class PyTorchLibraries {
         LOG.warn("fetching PyTorch, once");
         Files.createDirectories(folder.getParent());
         Path fetched = Files.createTempDirectory(folder.getParent(), "fetching");
-        Process process = new ProcessBuilder(
-                        maven.toString(),
-                        "-q",
-                        "-B",
-                        "-f",
-                        home.resolve("worker").toString(),
-                        "-Dengines.folder=" + fetched,
-                        "dependency:copy@" + folder.getFileName())
-                .redirectErrorStream(true)
-                .start();
+        String module = home.resolve("worker").toString();
+        String goal = "dependency:copy@" + folder.getFileName();
+        List<String> command = List.of(maven.toString(), "-q", "-B", "-f", module, "-Dengines.folder=" + fetched, goal);
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.onExit().join().exitValue() != 0) {
-            throw new FlowCutException(
-                    ErrorType.NATIVE_LIBRARY,
-                    "Maven cannot fetch PyTorch: " + said.lines().findFirst().orElse("no message"));
+            String reason = said.lines().findFirst().orElse("no message");
+            throw new FlowCutException(ErrorType.NATIVE_LIBRARY, "Maven cannot fetch PyTorch: " + reason);
         }
         try {
             Files.move(fetched.resolve(folder.getFileName()), folder);

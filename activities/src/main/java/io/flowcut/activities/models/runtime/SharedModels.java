@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.runtime;
 
+import com.google.common.collect.Maps;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,10 +48,12 @@ final class SharedModels implements AutoCloseable {
      * @param load called unless the model is there; always gives the same type for a key
      */
     synchronized <M extends AutoCloseable> Lease<M> lease(Object key, Supplier<M> load) {
-        if (!models.containsKey(key)) {
-            makeRoom();
-        }
         Shared known = models.remove(key);
+        if (known == null) {
+            List<Object> unused =
+                    List.copyOf(Maps.filterValues(models, one -> one.users == 0).keySet());
+            unused.subList(0, Math.max(0, unused.size() - spare)).forEach(this::unload);
+        }
         Shared shared = known != null ? known : new Shared(load.get());
         models.put(key, shared);
         shared.users++;
@@ -58,14 +61,6 @@ final class SharedModels implements AutoCloseable {
         @SuppressWarnings("unchecked") // A key has one type.
         M model = (M) shared.model;
         return new Lease<>(model, () -> release(key, shared));
-    }
-
-    private void makeRoom() {
-        List<Object> unused = models.entrySet().stream()
-                .filter(one -> one.getValue().users == 0)
-                .map(Map.Entry::getKey)
-                .toList();
-        unused.subList(0, Math.max(0, unused.size() - spare)).forEach(this::unload);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for it, and unload reports its own failures.

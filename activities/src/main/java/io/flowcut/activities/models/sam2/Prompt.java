@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.sam2;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.flowcut.workflows.video.Box;
 import org.apache.commons.lang3.ArrayUtils;
 
@@ -22,13 +24,9 @@ public record Prompt(float[] points, int[] labels) {
     public static final Prompt NONE = new Prompt(new float[0], new int[0]);
 
     public Prompt {
-        if (points.length != 2 * labels.length) {
-            throw new IllegalArgumentException(points.length + " coordinates for " + labels.length + " labels");
-        }
+        checkArgument(points.length == 2 * labels.length, "%s coordinates for %s labels", points.length, labels.length);
         for (int label : labels) {
-            if (label < OFF || label > BOTTOM_RIGHT) {
-                throw new IllegalArgumentException("a point has the label " + label);
-            }
+            checkArgument(label >= OFF && label <= BOTTOM_RIGHT, "a point has the label %s", label);
         }
     }
 

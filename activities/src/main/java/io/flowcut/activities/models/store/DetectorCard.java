@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.store;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
@@ -24,16 +26,12 @@ public record DetectorCard(
 
     public DetectorCard {
         classes = List.copyOf(classes);
-        if (classes.stream().allMatch(UNUSED::equals) || classes.stream().anyMatch(String::isBlank)) {
-            throw new IllegalArgumentException("detector.classes: there must be a class, and each needs a name");
-        }
-        if (!(minScore >= 0 && minScore <= 1)) {
-            throw new IllegalArgumentException("detector.minScore must be from 0 to 1: " + minScore);
-        }
-        if (side < SMALLEST_SIDE || side > LARGEST_SIDE) {
-            throw new IllegalArgumentException(
-                    "detector.side must be from " + SMALLEST_SIDE + " to " + LARGEST_SIDE + ": " + side);
-        }
+        boolean named =
+                !classes.stream().allMatch(UNUSED::equals) && classes.stream().noneMatch(String::isBlank);
+        checkArgument(named, "detector.classes: there must be a class, and each needs a name");
+        checkArgument(minScore >= 0 && minScore <= 1, "detector.minScore must be from 0 to 1: %s", minScore);
+        boolean fits = side >= SMALLEST_SIDE && side <= LARGEST_SIDE;
+        checkArgument(fits, "detector.side must be from %s to %s: %s", SMALLEST_SIDE, LARGEST_SIDE, side);
     }
 
     /** The classes that its detections can have, each once. */

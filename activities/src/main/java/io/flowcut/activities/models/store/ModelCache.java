@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -59,11 +61,9 @@ public record ModelCache(Path root, Path earlier) {
         Path folder = locate(checked(nameOrPath));
         if (!Files.isDirectory(folder)) {
             List<String> names = names();
-            throw missingModel(
-                    "model " + nameOrPath,
-                    "not in " + root + ", which holds "
-                            + (names.isEmpty() ? "no model" : String.join(", ", names))
-                            + " (" + remedy(nameOrPath, published) + ")");
+            String held = names.isEmpty() ? "no model" : String.join(", ", names);
+            String cause = "not in " + root + ", which holds " + held + " (" + remedy(nameOrPath, published) + ")";
+            throw missingModel("model " + nameOrPath, cause);
         }
         return ModelFolder.open(folder);
     }
@@ -80,25 +80,15 @@ public record ModelCache(Path root, Path earlier) {
 
     /** Names of the folders that look like models, sorted. */
     public List<String> names() {
-        return Stream.of(root, earlier)
-                .distinct()
-                .flatMap(each -> names(each).stream())
-                .distinct()
-                .sorted()
-                .toList();
-    }
-
-    private static List<String> names(Path root) {
-        if (!Files.isDirectory(root)) {
-            return List.of();
+        Set<String> names = new TreeSet<>();
+        for (Path parent : Stream.of(root, earlier).filter(Files::isDirectory).toList()) {
+            try (Stream<Path> folders = Files.list(parent)) {
+                folders.filter(ModelFolder::isModelFolder)
+                        .forEach(folder -> names.add(folder.getFileName().toString()));
+            } catch (IOException e) {
+                throw missingModel(parent, "cannot be listed: " + e.getMessage(), e);
+            }
         }
-        try (Stream<Path> folders = Files.list(root)) {
-            return folders.filter(ModelFolder::isModelFolder)
-                    .map(folder -> folder.getFileName().toString())
-                    .filter(ModelCard::isName)
-                    .toList();
-        } catch (IOException e) {
-            throw missingModel(root, "cannot be listed: " + e.getMessage(), e);
-        }
+        return names.stream().filter(ModelCard::isName).toList();
     }
 }

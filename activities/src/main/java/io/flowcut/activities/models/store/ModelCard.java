@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.store;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -71,30 +72,37 @@ public record ModelCard(
 
     public ModelCard {
         goldens = List.copyOf(goldens);
-        if (!isName(name)) {
-            throw new IllegalArgumentException("name: " + name + " is none; allowed: " + NAME);
-        }
-        if (!isName(file)) {
-            throw new IllegalArgumentException("file: " + file + " is no name of a file in the folder");
-        }
-        if (sha256.isPresent() && !Sha256.isDigest(sha256.get())) {
-            throw new IllegalArgumentException("sha256: not 64 lower-case hexadecimal digits");
-        }
-        if (kind == Kind.FEATURES && (patch < 1 || dimension < 1)) {
-            throw new IllegalArgumentException("patch and dimension must be at least 1");
-        }
-        if ((kind == Kind.DETECTOR) != detector.isPresent()) {
-            throw new IllegalArgumentException("detector: a card has this key if its kind is detector, and only then");
-        }
-        if (patch > LARGEST_PATCH || dimension > LARGEST_DIMENSION) {
-            throw new IllegalArgumentException(
-                    "patch and dimension must be at most " + LARGEST_PATCH + " and " + LARGEST_DIMENSION);
-        }
+        checkArgument(isName(name), "name: %s is none; allowed: %s", name, NAME);
+        checkArgument(isName(file), "file: %s is no name of a file in the folder", file);
+        checkArgument(sha256.map(Sha256::isDigest).orElse(true), "sha256: not 64 lower-case hexadecimal digits");
+        checkArgument(kind != Kind.FEATURES || (patch > 0 && dimension > 0), "patch and dimension must be at least 1");
+        boolean described = (kind == Kind.DETECTOR) == detector.isPresent();
+        checkArgument(described, "detector: a card has this key if its kind is detector, and only then");
+        boolean small = patch <= LARGEST_PATCH && dimension <= LARGEST_DIMENSION;
+        checkArgument(small, "patch and dimension must be at most %s and %s", LARGEST_PATCH, LARGEST_DIMENSION);
         for (GoldenPair golden : goldens) {
-            if (golden.inputs().size() != kind.pictures()) {
-                throw new IllegalArgumentException("goldens: one without " + kind.pictures() + " inputs");
-            }
+            checkArgument(golden.inputs().size() == kind.pictures(), "goldens: one without %s inputs", kind.pictures());
         }
+    }
+
+    /** The card of a network in 32 bits that is no detector, as yet without a digest. */
+    public static ModelCard of(
+            String name, Kind kind, Origin origin, String file, Input input, int patch, int dimension) {
+        Optional<String> sha256 = Optional.empty();
+        return new ModelCard(
+                name,
+                kind,
+                origin,
+                file,
+                sha256,
+                Precision.FP32,
+                input,
+                patch,
+                dimension,
+                0,
+                false,
+                List.of(),
+                Optional.empty());
     }
 
     /**
@@ -120,9 +128,8 @@ public record ModelCard(
         } catch (IOException e) {
             cause = "not JSON";
         }
-        throw missingModel(
-                source,
-                "not a model card: " + String.valueOf(cause).lines().findFirst().orElse(""));
+        String line = String.valueOf(cause).lines().findFirst().orElse("");
+        throw missingModel(source, "not a model card: " + line);
     }
 
     /** The card as JSON; reading it gives an equal one. */
@@ -139,24 +146,13 @@ public record ModelCard(
 
     /** The same under another name, with the digest that the file has, and with whether something vouched for it. */
     public ModelCard as(String otherName, String digest, boolean unverified) {
-        Origin verdict = new Origin(
-                origin.architecture,
-                origin.source,
-                origin.licence,
-                origin.weightsSha256,
-                origin.randomSeed,
-                unverified);
+        Origin verdict = origin.with(origin.architecture, origin.licence, unverified);
         return copy(otherName, verdict, Optional.of(digest), input, alike);
     }
 
     /** What a result that the model is used for must say of it. */
     public ModelUse use(String digest, ModelFolder.Engine engine) {
-        return new ModelUse(
-                name,
-                digest,
-                engine.djlName(),
-                precision.word(),
-                origin.randomSeed().isPresent());
+        return new ModelUse(name, digest, engine.djlName(), precision.word(), origin.randomWeights());
     }
 
     /** The same with images that go in as this says. */
@@ -239,6 +235,10 @@ public record ModelCard(
             return new Origin("unknown", source, "unknown", Optional.empty(), OptionalLong.empty(), false);
         }
 
+        public Origin with(String architecture, String licence, boolean unverified) {
+            return new Origin(architecture, source, licence, weightsSha256, randomSeed, unverified);
+        }
+
         @JsonProperty
         boolean randomWeights() {
             return randomSeed.isPresent();
@@ -274,20 +274,13 @@ public record ModelCard(
         public Input {
             mean = List.copyOf(mean);
             std = List.copyOf(std);
-            if (mean.size() != 3 || std.size() != 3) {
-                throw new IllegalArgumentException("mean and std must have 3 numbers each");
-            }
-            if (std.stream().anyMatch(deviation -> !(deviation > 0))) {
-                throw new IllegalArgumentException("std must be above 0: " + std);
-            }
-            if (multiple < 1 || multiple > LARGEST_MULTIPLE) {
-                throw new IllegalArgumentException("multiple must be from 1 to " + LARGEST_MULTIPLE + ": " + multiple);
-            }
+            checkArgument(mean.size() == 3 && std.size() == 3, "mean and std must have 3 numbers each");
+            checkArgument(std.stream().allMatch(deviation -> deviation > 0), "std must be above 0: %s", std);
+            boolean allowed = multiple >= 1 && multiple <= LARGEST_MULTIPLE;
+            checkArgument(allowed, "multiple must be from 1 to %s: %s", LARGEST_MULTIPLE, multiple);
             fixedSize.ifPresent(size -> {
-                if (Math.max(size.height(), size.width()) > LARGEST_SIDE) {
-                    throw new IllegalArgumentException(
-                            "fixedSize must be at most " + LARGEST_SIDE + " each way: " + size);
-                }
+                int longer = Math.max(size.height(), size.width());
+                checkArgument(longer <= LARGEST_SIDE, "fixedSize must be at most %s each way: %s", LARGEST_SIDE, size);
             });
         }
 
@@ -306,9 +299,7 @@ public record ModelCard(
     public record GoldenPair(List<String> inputs, String output, double tolerance) {
         public GoldenPair {
             inputs = List.copyOf(inputs);
-            if (!(tolerance > 0)) {
-                throw new IllegalArgumentException("tolerance must be above 0: " + tolerance);
-            }
+            checkArgument(tolerance > 0, "tolerance must be above 0: %s", tolerance);
         }
     }
 }

@@ -6,7 +6,6 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,17 +34,14 @@ public final class TransformersConfig {
 
     /** An input that is normalised as a preprocessor_config.json says, or else as for ImageNet. */
     public static ModelCard.Input input(JsonNode preprocessor, int multiple, Optional<ImageSize> fixedSize) {
-        return new ModelCard.Input(
-                numbers(preprocessor.path("image_mean"), ModelCard.Input.IMAGENET_MEAN),
-                numbers(preprocessor.path("image_std"), ModelCard.Input.IMAGENET_STD),
-                multiple,
-                fixedSize);
+        List<Double> mean = numbers(preprocessor.path("image_mean"), ModelCard.Input.IMAGENET_MEAN);
+        List<Double> std = numbers(preprocessor.path("image_std"), ModelCard.Input.IMAGENET_STD);
+        return new ModelCard.Input(mean, std, multiple, fixedSize);
     }
 
     /** The numbers of an array that has as many as are expected, or else those. */
     public static List<Double> numbers(JsonNode array, List<Double> otherwise) {
-        List<Double> numbers = new ArrayList<>();
-        array.forEach(number -> numbers.add(number.asDouble()));
+        List<Double> numbers = array.valueStream().map(JsonNode::asDouble).toList();
         return numbers.size() == otherwise.size() ? numbers : otherwise;
     }
 

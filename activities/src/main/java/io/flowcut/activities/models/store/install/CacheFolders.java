@@ -34,23 +34,19 @@ record CacheFolders(ModelCache cache) {
         Path work = cache.root().resolve("." + UUID.randomUUID() + WORK_SUFFIX);
         try {
             Files.createDirectories(work);
-            removeStale();
-            return work;
-        } catch (IOException e) {
-            throw FlowCutException.storage(work.toString(), "cannot be made: " + e.getMessage(), e);
-        }
-    }
-
-    private void removeStale() throws IOException {
-        Instant oldest = Instant.now().minus(STALE);
-        try (DirectoryStream<Path> left = Files.newDirectoryStream(cache.root(), ".*" + WORK_SUFFIX)) {
-            for (Path folder : left) {
-                // Another process may have just finished and removed its own.
-                if (Files.exists(folder)
-                        && Files.getLastModifiedTime(folder).toInstant().isBefore(oldest)) {
-                    WorkFolder.remove(folder);
+            Instant oldest = Instant.now().minus(STALE);
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(cache.root(), ".*" + WORK_SUFFIX)) {
+                for (Path folder : left) {
+                    // Another process may have just finished and removed its own.
+                    if (Files.exists(folder)
+                            && Files.getLastModifiedTime(folder).toInstant().isBefore(oldest)) {
+                        WorkFolder.remove(folder);
+                    }
                 }
             }
+            return work;
+        } catch (IOException e) {
+            throw FlowCutException.storage(work, "cannot be made: " + e.getMessage(), e);
         }
     }
 
@@ -71,10 +67,8 @@ record CacheFolders(ModelCache cache) {
                 return false;
             }
             if (!replace && !sameModel(target, digest)) {
-                throw missingModel(
-                        "model " + name,
-                        "another one of that name is in " + cache.root()
-                                + "; --replace puts this one in its place, --name adds it under another");
+                String remedy = "; --replace puts this one in its place, --name adds it under another";
+                throw missingModel("model " + name, "another one of that name is in " + cache.root() + remedy);
             }
             swap(finished, target);
             return true;

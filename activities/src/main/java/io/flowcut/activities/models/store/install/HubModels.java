@@ -12,6 +12,7 @@ import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.models.hub.Snapshot;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelCard.Origin;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -61,34 +62,19 @@ public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress 
         String name = model.substring(model.indexOf('/') + 1);
         String digest = Sha256.of(file);
         Optional<Architecture.Conversion> conversion = network.hub().conversion();
-        ModelCard.Origin origin = new ModelCard.Origin(
-                TransformersConfig.type(sizes),
-                "https://huggingface.co/" + model + "/tree/" + about.commit(),
-                about.licence(),
-                conversion.map(any -> digest),
-                OptionalLong.empty(),
-                false);
-        ModelCard.Input input = TransformersConfig.input(
-                preprocessor == null ? MissingNode.getInstance() : TransformersConfig.read(preprocessor),
-                Math.max(1, patch),
-                Optional.empty());
+        String url = "https://huggingface.co/" + model + "/tree/" + about.commit();
+        Optional<String> converted = conversion.map(any -> digest);
+        Origin origin = new Origin(
+                TransformersConfig.type(sizes), url, about.licence(), converted, OptionalLong.empty(), false);
+        JsonNode images = preprocessor == null ? MissingNode.getInstance() : TransformersConfig.read(preprocessor);
+        ModelCard.Input input = TransformersConfig.input(images, Math.max(1, patch), Optional.empty());
         if (conversion.isPresent()) {
             return conversion.get().apply(file, name, origin, input);
         }
-        return new ModelCard(
-                name,
-                network.kind(),
-                origin,
-                WEIGHTS,
-                Optional.of(digest),
-                ModelCard.Precision.FP32,
-                input,
-                patch,
-                sizes.path("hidden_size").asInt(),
-                0,
-                network.kind() == ModelCard.Kind.FEATURES,
-                List.of(),
-                Optional.empty());
+        int dimension = sizes.path("hidden_size").asInt();
+        ModelCard card = ModelCard.of(name, network.kind(), origin, WEIGHTS, input, patch, dimension)
+                .as(name, digest, false);
+        return network.kind() == ModelCard.Kind.FEATURES ? card.withAlikeTokens() : card;
     }
 
     /** Shards become one file, since a model's card names one file and its digest. */

@@ -16,6 +16,7 @@ import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelCard.GoldenPair;
 import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.ModelFolder.Engine;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
 import io.flowcut.workflows.error.FlowCutException;
@@ -63,8 +64,8 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
     /** @param replaced whether a model of that name was there */
     public record Added(ModelCard card, boolean replaced, List<Comparison> comparisons, Finding finding) {}
 
-    /** A model folder in the making, whose card is guessed where it was made here, from what the file does. */
-    private record Draft(Path folder, ModelCard card, boolean guessed) {}
+    /** @param guessed whether the card was made here, from what the file does */
+    private record Draft(ModelCard card, boolean guessed) {}
 
     /** @throws FlowCutException of type MissingModel with one line when it is refused; the cache is then as before */
     public Added add(Request request) {
@@ -81,37 +82,34 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
         try {
             Path folder = Files.createDirectory(work.resolve("model"));
             if (atHub) {
-                return finish(fromHub(request, folder), request);
+                return finish(fromHub(request, source, folder), folder, request);
             }
-            Optional<ModelFolder.Engine> engine = ModelFolder.Engine.of(source.name())
-                    // Which network they belong to stands beside them.
-                    .filter(one -> one != ModelFolder.Engine.WEIGHTS);
-            return finish(
-                    engine.isPresent()
-                            ? fromFile(request, source, folder, engine.get())
-                            : fromFolder(request, source, folder),
-                    request);
+            // Weights come as a folder, which says what network they belong to.
+            Engine engine = Engine.of(source.name()).orElse(Engine.WEIGHTS);
+            Draft draft = engine == Engine.WEIGHTS
+                    ? fromFolder(request, source, folder)
+                    : fromFile(request, source, folder, engine);
+            return finish(draft, folder, request);
         } catch (IOException e) {
             throw FlowCutException.storage(source.toString(), "cannot be added: " + e.getMessage(), e);
         } catch (FlowCutException e) {
             // The user knows where the model comes from and not the folder that it is tried out in.
-            String message = String.valueOf(e.getMessage())
-                    .replaceAll(
-                            Pattern.quote(work.toString()) + "[^\\s:,]*", Matcher.quoteReplacement(source.toString()));
+            String inWork = Pattern.quote(work.toString()) + "[^\\s:,]*";
+            String message =
+                    String.valueOf(e.getMessage()).replaceAll(inWork, Matcher.quoteReplacement(source.toString()));
             throw new FlowCutException(e.type(), message, e);
         } finally {
             WorkFolder.remove(work);
         }
     }
 
-    private Draft fromHub(Request request, Path folder) throws IOException {
+    private Draft fromHub(Request request, Location source, Path folder) throws IOException {
         ModelCard card = hub.fetch(request.uri(), folder);
         String digest = card.sha256().orElseThrow();
-        Location source = Location.of(request.uri());
         // Authors publish the digest of their weights, not that of a graph which is made of them here.
         boolean right =
-                isExpected(request, source, card.origin().weightsSha256().orElse(digest), request.sha256());
-        return new Draft(folder, card.as(checked(request.name().orElse(card.name())), digest, !right), false);
+                isExpected(request, source, card.origin().weightsSha256().orElse(digest), Optional.empty());
+        return new Draft(card.as(name(request, card.name()), digest, !right), false);
     }
 
     /** Takes the files that the card names and no others. */
@@ -128,12 +126,11 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
         ModelCard card = ModelCard.read(Files.readAllBytes(fetch(cardFile, folder)), cardFile.toString());
         Location modelFile = source.resolve(card.file());
         String digest = Sha256.of(fetch(modelFile, folder));
-        boolean right = isExpected(request, modelFile, digest, request.sha256().or(card::sha256));
+        boolean right = isExpected(request, modelFile, digest, card.sha256());
         Set<String> others = new LinkedHashSet<>();
-        if (card.file().endsWith(ModelFolder.Engine.WEIGHTS.suffix())) {
-            others.addAll(Architectures.of(fetch(source.resolve(TransformersConfig.FILE), folder))
-                    .hub()
-                    .files());
+        if (card.file().endsWith(Engine.WEIGHTS.suffix())) {
+            Path config = fetch(source.resolve(TransformersConfig.FILE), folder);
+            others.addAll(Architectures.of(config).hub().files());
         }
         for (GoldenPair golden : card.goldens()) {
             others.addAll(golden.inputs());
@@ -146,33 +143,26 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
             }
             fetch(source.resolve(name), Files.createDirectories(target.getParent()));
         }
-        String name = request.name().orElse(card.name());
-        return new Draft(folder, card.as(checked(name), digest, !right), false);
+        return new Draft(card.as(name(request, card.name()), digest, !right), false);
     }
 
-    private Draft fromFile(Request request, Location source, Path folder, ModelFolder.Engine engine)
-            throws IOException {
+    private Draft fromFile(Request request, Location source, Path folder, Engine engine) throws IOException {
         Path model = Files.move(fetch(source, folder), folder.resolve("model" + engine.suffix()));
         String digest = Sha256.of(model);
         Optional<ModelCard> given = Optional.empty();
         if (request.card().isPresent()) {
             Path file = request.card().get();
             ModelCard card = ModelCard.read(Files.readAllBytes(file), file.toString());
-            if (!card.file().equals(model.getFileName().toString())
-                    || !card.goldens().isEmpty()) {
-                throw missingModel(
-                        source,
-                        "the card given is for " + card.file() + " with "
-                                + card.goldens().size() + " golden pairs; expected " + model.getFileName()
-                                + " with none");
+            int pairs = card.goldens().size();
+            if (!card.file().equals(model.getFileName().toString()) || pairs > 0) {
+                String found = "the card given is for " + card.file() + " with " + pairs + " golden pairs";
+                throw missingModel(source, found + "; expected " + model.getFileName() + " with none");
             }
             given = Optional.of(card);
         }
-        Optional<String> published = given.flatMap(ModelCard::sha256);
-        boolean right = isExpected(request, source, digest, request.sha256().or(() -> published));
+        boolean right = isExpected(request, source, digest, given.flatMap(ModelCard::sha256));
         String stem = StringUtils.substringBeforeLast(source.name(), ".");
-        String name =
-                checked(request.name().orElse(given.isPresent() ? given.get().name() : stem));
+        String name = name(request, given.map(ModelCard::name).orElse(stem));
         if (given.isEmpty() && isOnnx(source)) {
             ModelCard.Origin origin = ModelCard.Origin.unknown(source.toString());
             given = DetectorDescription.card(model, name, origin, request.classes(), file -> beside(source, file));
@@ -181,27 +171,24 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
             throw missingModel(source, "no detector that FlowCut knows; " + CLASSES_MISPLACED);
         }
         ModelCard card = given.isPresent() ? given.get() : trial.describe(folder, engine, name, source.toString());
-        return new Draft(folder, card.as(name, digest, !right), given.isEmpty());
+        return new Draft(card.as(name, digest, !right), given.isEmpty());
     }
 
     private static boolean isOnnx(Location file) {
-        return ModelFolder.Engine.of(file.name()).equals(Optional.of(ModelFolder.Engine.ONNX_RUNTIME));
+        return Engine.of(file.name()).equals(Optional.of(Engine.ONNX_RUNTIME));
     }
 
     /** A JSON file that came with a graph; repositories of the hub keep their graphs in a folder "onnx" below it. */
     private JsonNode beside(Location graph, String name) {
         Location folder = graph.parent();
-        Location file =
-                folder.name().equals("onnx") && files.stat(folder.resolve(name)).isEmpty()
-                        ? folder.parent().resolve(name)
-                        : folder.resolve(name);
+        boolean above =
+                folder.name().equals("onnx") && files.stat(folder.resolve(name)).isEmpty();
+        Location file = (above ? folder.parent() : folder).resolve(name);
         try (InputStream in = files.open(file).orElse(InputStream.nullInputStream())) {
             return Json.COMPACT.readTree(in);
         } catch (IOException e) {
-            throw missingModel(
-                    file,
-                    "cannot be read as JSON: "
-                            + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+            String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+            throw missingModel(file, "cannot be read as JSON: " + reason);
         }
     }
 
@@ -215,14 +202,13 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
     }
 
     /**
-     * Holds a file against the digest that is expected of it.
+     * Holds a file against the digest that the user gave, or else that of its card.
      *
      * @return whether it is the expected one; false only where the user trusts it all the same
      */
-    private static boolean isExpected(Request request, Location file, String actual, Optional<String> expected) {
-        if (expected.isPresent()
-                ? expected.get().equalsIgnoreCase(actual)
-                : file.path().isPresent()) {
+    private static boolean isExpected(Request request, Location file, String actual, Optional<String> ofCard) {
+        Optional<String> expected = request.sha256().or(() -> ofCard);
+        if (expected.map(actual::equalsIgnoreCase).orElse(file.path().isPresent())) {
             return true;
         }
         if (request.force()) {
@@ -236,16 +222,17 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
                         + "--force takes it as it is");
     }
 
-    private static String checked(String name) {
+    private static String name(Request request, String otherwise) {
+        String name = request.name().orElse(otherwise);
         if (!ModelCard.isName(name)) {
             throw missingModel("model " + name, "not a name of a model; give one by --name");
         }
         return name;
     }
 
-    private Added finish(Draft draft, Request request) throws IOException {
+    private Added finish(Draft draft, Path folder, Request request) throws IOException {
         ModelCard card = draft.card();
-        ModelFolder model = write(draft.folder(), card);
+        ModelFolder model = write(folder, card);
         List<Comparison> comparisons = trial.compare(model);
         for (Comparison comparison : comparisons) {
             if (!comparison.agrees()) {
@@ -257,17 +244,17 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
         Finding finding = trial.measure(model);
         if (draft.guessed() && finding.remedy().isPresent()) {
             card = card.with(finding.remedy().get());
-            finding = trial.measure(write(draft.folder(), card));
+            finding = trial.measure(write(folder, card));
         }
         if (!finding.isRight() && !request.force()) {
             throw missingModel(request.uri(), finding.text() + "; --force takes it all the same");
         }
         if (finding.alike() && !card.alike()) {
             card = card.withAlikeTokens();
-            write(draft.folder(), card);
+            write(folder, card);
         }
-        boolean replaced = new CacheFolders(cache)
-                .install(draft.folder(), card.name(), card.sha256().orElseThrow(), request.replace());
+        String digest = card.sha256().orElseThrow();
+        boolean replaced = new CacheFolders(cache).install(folder, card.name(), digest, request.replace());
         return new Added(card, replaced, comparisons, finding);
     }
 

@@ -10,10 +10,13 @@ import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ImageSize;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelCard.GoldenPair;
+import io.flowcut.activities.models.store.ModelCard.Input;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.NpyArray;
 import io.flowcut.activities.models.tokens.TokenNetwork;
@@ -22,10 +25,11 @@ import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 
 /**
  * Runs a model, to see whether it does what its card says, or what to write into a card where there is none.
@@ -51,19 +55,22 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
     /** Runs the golden pairs of a model on the CPU, one comparison each. */
     public List<Comparison> compare(ModelFolder model) {
         try (ModelRuntime runtime = new ModelRuntime(new ModelCache(model.path()), "cpu", 0)) {
+            Function<Placement, TensorNetwork> loader = placement ->
+                    (TensorNetwork) Architectures.of(model).loader().apply(model, placement);
             Network<TensorNetwork> network =
-                    runtime.network(model.path().toString(), model.engine().djlName(), placement ->
-                            (TensorNetwork) Architectures.of(model).loader().apply(model, placement));
-            return model.card().goldens().stream()
-                    .map(golden -> {
-                        List<Tensor> inputs = golden.inputs().stream()
-                                .map(input -> NpyArray.read(model.resolve(input)))
-                                .toList();
-                        Tensor expected = NpyArray.read(model.resolve(golden.output()));
-                        double difference = difference(model, expected, run(network, inputs));
-                        return new Comparison(golden.output(), difference, golden.tolerance());
-                    })
-                    .toList();
+                    runtime.network(model.path().toString(), model.engine().djlName(), loader);
+            List<Comparison> comparisons = new ArrayList<>();
+            for (GoldenPair golden : model.card().goldens()) {
+                List<Tensor> inputs = golden.inputs().stream()
+                        .map(model::resolve)
+                        .map(NpyArray::read)
+                        .toList();
+                Tensor expected = NpyArray.read(model.resolve(golden.output()));
+                Tensor found = TensorNetwork.outputs(network, inputs).get(0);
+                comparisons.add(
+                        new Comparison(golden.output(), difference(model, expected, found), golden.tolerance()));
+            }
+            return comparisons;
         }
     }
 
@@ -72,9 +79,7 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
         try (ModelRuntime runtime = new ModelRuntime(new ModelCache(model.path()), device, 0)) {
             return measure(model, Architectures.of(model), runtime);
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.BAD_MODEL) {
-                throw e;
-            }
+            e.rethrowUnless(ErrorType.BAD_MODEL);
             String reason = String.valueOf(e.getMessage()).replace(model.path() + ": ", "");
             return Finding.wrong(
                     model.card().input().fixedSize().isPresent() ? reason : reason + "; " + Finding.ONE_SIZE);
@@ -97,58 +102,31 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
      * @throws FlowCutException of type MissingModel when it gives other tokens than those of the image
      */
     ModelCard describe(Path folder, ModelFolder.Engine engine, String name, String source) {
-        Optional<Tensor> tokens = Optional.empty();
+        String file = "model" + engine.suffix();
+        ModelCard.Origin origin = ModelCard.Origin.unknown(source);
+        int height = BARE_IMAGE.height();
+        int width = BARE_IMAGE.width();
+        Tensor tokens;
         try (ModelRuntime runtime = new ModelRuntime(new ModelCache(folder), "cpu", 0)) {
-            Network<TensorNetwork> network = runtime.network(
-                    folder.toString(),
-                    engine.djlName(),
-                    placement -> Graph.load(folder.resolve("model" + engine.suffix()), placement));
-            long[] shape = {1, 3, BARE_IMAGE.height(), BARE_IMAGE.width()};
-            Tensor image = new Tensor(shape, new float[3 * BARE_IMAGE.height() * BARE_IMAGE.width()]);
-            tokens = Optional.of(run(network, List.of(image)));
+            Network<Graph> network = runtime.network(
+                    folder.toString(), engine.djlName(), placement -> Graph.load(folder.resolve(file), placement));
+            Tensor image = new Tensor(new long[] {1, 3, height, width}, new float[3 * height * width]);
+            tokens = TensorNetwork.outputs(network, List.of(image)).get(0);
         } catch (FlowCutException refusal) {
             // It wants two images.
-            if (refusal.type() != ErrorType.BAD_MODEL) {
-                throw refusal;
-            }
+            refusal.rethrowUnless(ErrorType.BAD_MODEL);
+            Input input = new Input(Input.SYMMETRIC, Input.SYMMETRIC, FLOW_MULTIPLE, Optional.empty());
+            return ModelCard.of(name, ModelCard.Kind.FLOW, origin, file, input, 0, 0);
         }
-        boolean isFlow = tokens.isEmpty();
-        int dimension = tokens.map(found -> found.length(found.shape().length == 4 ? 1 : found.shape().length - 1))
-                .orElse(0);
-        int patch = tokens.map(found -> patch(found, dimension, source)).orElse(0);
-        List<Double> mean = isFlow ? ModelCard.Input.SYMMETRIC : ModelCard.Input.IMAGENET_MEAN;
-        List<Double> std = isFlow ? ModelCard.Input.SYMMETRIC : ModelCard.Input.IMAGENET_STD;
-        return new ModelCard(
-                name,
-                isFlow ? ModelCard.Kind.FLOW : ModelCard.Kind.FEATURES,
-                ModelCard.Origin.unknown(source),
-                "model" + engine.suffix(),
-                Optional.empty(),
-                ModelCard.Precision.FP32,
-                new ModelCard.Input(mean, std, isFlow ? FLOW_MULTIPLE : patch, Optional.empty()),
-                patch,
-                dimension,
-                0,
-                false,
-                List.of(),
-                Optional.empty());
-    }
-
-    private static Tensor run(Network<TensorNetwork> network, List<Tensor> inputs) {
-        return network.run(
-                inputs.stream().map(Tensor::toString).collect(Collectors.joining(" and ")),
-                loaded -> loaded.run(inputs).get(0));
-    }
-
-    /** Side of a token in pixels, with which the tokens fill the image. */
-    private static int patch(Tensor tokens, int dimension, String source) {
-        for (int patch = 1; patch <= BARE_IMAGE.height(); patch++) {
-            int rows = BARE_IMAGE.height() / patch;
-            int columns = BARE_IMAGE.width() / patch;
-            if (rows * patch == BARE_IMAGE.height()
-                    && columns * patch == BARE_IMAGE.width()
-                    && TokenNetwork.tokens(tokens, 1, rows, columns, dimension).isPresent()) {
-                return patch;
+        int dimension = tokens.length(tokens.shape().length == 4 ? 1 : tokens.shape().length - 1);
+        // The patch is the size with which the tokens fill the image.
+        for (int patch = 1; patch <= height; patch++) {
+            if (height % patch == 0
+                    && width % patch == 0
+                    && TokenNetwork.tokens(tokens, 1, height / patch, width / patch, dimension)
+                            .isPresent()) {
+                Input input = new Input(Input.IMAGENET_MEAN, Input.IMAGENET_STD, patch, Optional.empty());
+                return ModelCard.of(name, ModelCard.Kind.FEATURES, origin, file, input, patch, dimension);
             }
         }
         throw missingModel(
