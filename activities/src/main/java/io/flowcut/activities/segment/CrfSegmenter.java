@@ -38,8 +38,9 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
     public static Segmenter of(PipelineConfig config, Grid grid, TrackingRules tracking, ModelRuntime runtime) {
         CrfConfig settings = grid == Grid.FINE ? narrowed(config.crf()) : config.crf();
         CrfSegmenter crf = new CrfSegmenter(grid, settings, config.outline());
+        String sam = config.outline().model();
         return config.plan().samTracks()
-                ? new SamTrackingSegmenter(crf, config.outline().model(), tracking, runtime)
+                ? new SamTrackingSegmenter(crf, sam, KeyFrameSegmenter.lazily(runtime, sam), tracking, runtime)
                 : crf;
     }
 

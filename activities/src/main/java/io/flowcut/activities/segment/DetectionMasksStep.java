@@ -38,7 +38,7 @@ public record DetectionMasksStep(
     private static final double CARRIED_MARGIN = 0.15;
 
     /** The score of a box that a person gave; a carried one has less. */
-    public static final double GIVEN_BOX = 0.9;
+    public static final double GIVEN_BOX = KeyFrameSegmenter.GIVEN_BOX;
 
     private static final KeyFrameCodec CODEC = new KeyFrameCodec();
 

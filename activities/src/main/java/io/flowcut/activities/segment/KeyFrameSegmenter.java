@@ -21,18 +21,24 @@ import java.util.function.Supplier;
 
 /** Gives the objects of key frames their embeddings. Masks stay as they are, and boxes get theirs from SAM. */
 public final class KeyFrameSegmenter implements Segmenter {
+    /** The score of a box that a person gave; a carried one has less. */
+    public static final double GIVEN_BOX = 0.9;
+
     private static final String DEFAULT_SAM = "sam2.1-hiera-tiny";
 
     private final Optional<String> sam;
     private final ModelRuntime runtime;
-    private final Supplier<Optional<ModelFolder>> found;
+    private final Optional<Supplier<ModelFolder>> found;
 
     private KeyFrameSegmenter(Optional<String> sam, ModelRuntime runtime) {
         this.sam = sam;
         this.runtime = runtime;
-        // flowcut plan describes steps whose models are not there yet.
-        found = Suppliers.memoize(
-                () -> sam.map(name -> Architectures.find(runtime.cache(), name, ModelCard.Kind.OUTLINE)))::get;
+        found = sam.map(name -> lazily(runtime, name));
+    }
+
+    /** A SAM is looked for at its first use, since flowcut plan describes steps whose models are not there yet. */
+    static Supplier<ModelFolder> lazily(ModelRuntime runtime, String sam) {
+        return Suppliers.memoize(() -> Architectures.find(runtime.cache(), sam, ModelCard.Kind.OUTLINE))::get;
     }
 
     /** For a proposer all of whose objects have masks. */
@@ -46,7 +52,7 @@ public final class KeyFrameSegmenter implements Segmenter {
 
     /** Tells apart the networks that give other masks; empty without SAM. */
     public String identity() {
-        return found.get().map(ModelFolder::identity).orElse("");
+        return found.map(Supplier::get).map(ModelFolder::identity).orElse("");
     }
 
     @Override
@@ -56,7 +62,7 @@ public final class KeyFrameSegmenter implements Segmenter {
 
     @Override
     public List<ModelUse> models() {
-        return found.get().map(ModelFolder::use).stream().toList();
+        return found.map(Supplier::get).map(ModelFolder::use).stream().toList();
     }
 
     @Override

@@ -1,13 +1,10 @@
 package io.flowcut.activities.segment;
 
-import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
-import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.segment.sam.SamStep;
 import io.flowcut.activities.shots.Shots;
@@ -28,23 +25,14 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Lets SAM track objects through windows of frames, prompted with the masks of the CRF. */
-final class SamTrackingSegmenter implements Segmenter {
-    private final CrfSegmenter crf;
-    private final String name;
-    private final TrackingRules tracking;
-    private final ModelRuntime runtime;
-    private final Supplier<ModelFolder> found;
-
-    SamTrackingSegmenter(CrfSegmenter crf, String name, TrackingRules tracking, ModelRuntime runtime) {
-        this.crf = crf;
-        this.name = name;
-        this.tracking = tracking;
-        this.runtime = runtime;
-        // flowcut plan describes steps whose models are not there yet.
-        found = Suppliers.memoize(() -> Architectures.find(runtime.cache(), name, ModelCard.Kind.OUTLINE))::get;
-    }
-
+/**
+ * Lets SAM track objects through windows of frames, prompted with the masks of the CRF.
+ *
+ * @param found the model of this name, which is looked for at its first use
+ */
+record SamTrackingSegmenter(
+        CrfSegmenter crf, String name, Supplier<ModelFolder> found, TrackingRules tracking, ModelRuntime runtime)
+        implements Segmenter {
     @Override
     public boolean getsFineMasks() {
         return crf.getsFineMasks();

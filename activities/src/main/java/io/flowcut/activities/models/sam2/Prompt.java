@@ -3,6 +3,7 @@ package io.flowcut.activities.models.sam2;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.flowcut.workflows.video.Box;
+import java.util.List;
 import org.apache.commons.lang3.ArrayUtils;
 
 /**
@@ -30,6 +31,17 @@ public record Prompt(float[] points, int[] labels) {
         }
     }
 
+    /** A place that is on the object, or is not. */
+    public record Point(float x, float y, boolean on) {}
+
+    public static Prompt of(List<Point> points) {
+        Prompt prompt = NONE;
+        for (Point point : points) {
+            prompt = prompt.with(point.x, point.y, point.on ? ON : OFF);
+        }
+        return prompt;
+    }
+
     /** A point on the object. */
     public static Prompt point(float x, float y) {
         return NONE.with(x, y, ON);
@@ -48,8 +60,7 @@ public record Prompt(float[] points, int[] labels) {
         return NONE.within(left, top, right, bottom);
     }
 
-    /** The same with one more point. */
-    public Prompt with(float x, float y, int label) {
+    private Prompt with(float x, float y, int label) {
         return new Prompt(ArrayUtils.addAll(points, x, y), ArrayUtils.add(labels, label));
     }
 

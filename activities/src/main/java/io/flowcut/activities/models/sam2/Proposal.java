@@ -19,8 +19,9 @@ public record Proposal(float[] logits, float score, float presence, float[] poin
         return (int) Math.round(Math.sqrt(logits.length));
     }
 
-    /** At the size of the logits. */
-    public Rle mask() {
-        return Rle.encode(BinaryMask.where(side(), side(), new Box(0, 0, side(), side()), pixel -> logits[pixel] > 0));
+    /** The pixels whose logits are above a threshold, at the size of the logits. With 0, that is the object. */
+    public Rle above(float threshold) {
+        Box all = new Box(0, 0, side(), side());
+        return Rle.encode(BinaryMask.where(all.width(), all.height(), all, pixel -> logits[pixel] > threshold));
     }
 }

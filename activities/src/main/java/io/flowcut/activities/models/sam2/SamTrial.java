@@ -34,7 +34,7 @@ final class SamTrial {
         Rle expected = Rle.encode(disc(side / 4));
         double iou = 0;
         for (Proposal proposal : trial.model().run("an image", sam -> sam.propose(sam.see(input), centre))) {
-            iou = Math.max(iou, proposal.mask().iou(expected));
+            iou = Math.max(iou, proposal.above(0).iou(expected));
         }
         String text = String.format(Locale.ROOT, "an IoU of %.2f with a disc of which it is shown the centre", iou);
         return iou >= LEAST_IOU ? Finding.right(text) : Finding.wrong(text);

@@ -1,9 +1,13 @@
 package io.flowcut.activities.segment.crf;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Lists;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.config.CrfConfig;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +56,7 @@ public final class DenseCrf {
     /** Pixels that are visited. */
     private int points;
     /** The Gaussian kernel, unless it has no weight, and the bilateral one. */
-    private List<LatticeFilter> kernels = List.of();
+    private List<PermutohedralLattice> kernels = List.of();
     /** u0 - u1 of each pixel and mask, those of a pixel side by side. */
     private float[] energies = new float[0];
 
@@ -75,7 +79,7 @@ public final class DenseCrf {
      * @param agreement IoU of the mask before and after refinement, without what other masks had, in [0, 1]; 1 when both are
      *     empty
      */
-    public record RefinedMask(BinaryMask labels, float[] probability, double agreement) {}
+    public record RefinedMask(float[] probability, double agreement) {}
 
     /**
      * Refines the masks of one image, each on its own.
@@ -86,10 +90,8 @@ public final class DenseCrf {
      */
     public List<RefinedMask> process(RgbImage image, List<BinaryMask> masks) {
         for (BinaryMask mask : masks) {
-            if (mask.width() != image.width() || mask.height() != image.height()) {
-                throw new IllegalArgumentException("a mask of " + mask.width() + "x" + mask.height()
-                        + " does not fit an image of " + image.width() + "x" + image.height());
-            }
+            FrameSize size = new FrameSize(mask.width(), mask.height());
+            checkArgument(size.equals(image.size()), "a mask of %s does not fit an image of %s", size, image.size());
         }
         if (image.width() != width || image.height() != height) {
             prepare(image.width(), image.height());
@@ -101,14 +103,16 @@ public final class DenseCrf {
                     taken[i] |= mask.pixels()[i];
                 }
             }
+            double far = deviation(config.bilateralSxy(), Math.max(width, height));
+            visit(new Plane(width, height, taken).dilated((int) (reach * far)).values());
+        } else {
+            visit(Rle.full(width, height).decode().pixels());
         }
-        visit(around());
-        byte[] colours = image.pixels();
-        if (kernels.size() > 1) {
-            kernels.get(0).build(this::place, points, config.gaussianCompat());
+        for (int i = 0; i < kernels.size(); i++) {
+            kernels.get(i).build((from, to, into) -> place(from, to, into, image.pixels()), points);
+            kernels.get(i)
+                    .normalise(points, i == kernels.size() - 1 ? config.bilateralCompat() : config.gaussianCompat());
         }
-        kernels.get(kernels.size() - 1)
-                .build((from, to, into) -> place(from, to, into, colours), points, config.bilateralCompat());
         return Lists.partition(masks, LatticeKernel.MOST_CHANNELS).stream()
                 .flatMap(some -> infer(some).stream())
                 .toList();
@@ -118,30 +122,17 @@ public final class DenseCrf {
         double near = deviation(config.gaussianSxy(), Math.max(newWidth, newHeight));
         double far = deviation(config.bilateralSxy(), Math.max(newWidth, newHeight));
         double colour = config.bilateralSrgb();
-        LatticeFilter bilateral = new LatticeFilter(
-                new int[] {newWidth - 1, newHeight - 1, WHITE, WHITE, WHITE},
-                new double[] {far, far, colour, colour, colour});
+        int[] upper = {newWidth - 1, newHeight - 1, WHITE, WHITE, WHITE};
+        PermutohedralLattice bilateral =
+                new PermutohedralLattice(upper, new double[] {far, far, colour, colour, colour});
         kernels = config.gaussianCompat() == 0
                 ? List.of(bilateral)
-                : List.of(
-                        new LatticeFilter(new int[] {newWidth - 1, newHeight - 1}, new double[] {near, near}),
-                        bilateral);
+                : List.of(new PermutohedralLattice(Arrays.copyOf(upper, 2), new double[] {near, near}), bilateral);
         pixels = new int[newWidth * newHeight];
         rows = new int[pixels.length];
         width = newWidth;
         // Last, so that a size whose kernels could not be made is not taken for ready.
         height = newHeight;
-    }
-
-    /** The pixels within reach of the masks; not 0 is inside. */
-    private byte[] around() {
-        if (reach == Double.POSITIVE_INFINITY) {
-            byte[] all = new byte[taken.length];
-            Arrays.fill(all, (byte) 1);
-            return all;
-        }
-        double far = deviation(config.bilateralSxy(), Math.max(width, height));
-        return new Plane(width, height, taken).dilated((int) (reach * far)).values();
     }
 
     /** Lists the pixels of a region, tile by tile. */
@@ -165,22 +156,16 @@ public final class DenseCrf {
         return Math.max(SMALLEST_DEVIATION, ofReference * side / REFERENCE_SIDE);
     }
 
-    /** Column and row. */
-    private void place(int from, int to, int[][] into) {
+    /** Column and row, and for the bilateral kernel also red, green and blue. */
+    private void place(int from, int to, int[][] into, byte[] colours) {
         for (int point = from; point < to; point++) {
             into[0][point - from] = pixels[point] - rows[point] * width;
             into[1][point - from] = rows[point];
         }
-    }
-
-    /** Column, row, red, green and blue. */
-    private void place(int from, int to, int[][] into, byte[] colours) {
-        place(from, to, into);
-        for (int point = from; point < to; point++) {
-            int at = 3 * pixels[point];
-            into[2][point - from] = colours[at] & 0xff;
-            into[3][point - from] = colours[at + 1] & 0xff;
-            into[4][point - from] = colours[at + 2] & 0xff;
+        for (int channel = 0; channel < into.length - 2; channel++) {
+            for (int point = from; point < to; point++) {
+                into[2 + channel][point - from] = colours[3 * pixels[point] + channel] & 0xff;
+            }
         }
     }
 
@@ -196,28 +181,26 @@ public final class DenseCrf {
     private List<RefinedMask> infer(List<BinaryMask> masks) {
         int channels = masks.size();
         readEnergies(masks);
-        LatticeKernel channelKernel = LatticeKernel.of(channels);
-        kernels.forEach(kernel -> kernel.use(channelKernel));
+        kernels.forEach(kernel -> kernel.use(channels));
         float[] block = new float[BLOCK * channels];
         byte[] labels = new byte[points * channels];
         int last = config.iterations();
         for (int iteration = 0; iteration <= last; iteration++) {
             int changed = 0;
             // The first iteration has only the energies: nothing is splatted yet.
-            List<LatticeFilter> filled = iteration > 0 ? kernels : List.of();
-            filled.forEach(LatticeFilter::blur);
-            kernels.forEach(LatticeFilter::clear);
+            List<PermutohedralLattice> filled = iteration > 0 ? kernels : List.of();
+            filled.forEach(PermutohedralLattice::blur);
             for (int from = 0; from < points; from += BLOCK) {
                 int to = Math.min(from + BLOCK, points);
                 int length = (to - from) * channels;
                 System.arraycopy(energies, from * channels, block, 0, length);
-                for (LatticeFilter kernel : filled) {
+                for (PermutohedralLattice kernel : filled) {
                     kernel.slice(from, to, block);
                 }
                 halfTanh(block, length);
                 changed += label(block, length, labels, from * channels);
                 if (iteration < last) {
-                    for (LatticeFilter kernel : kernels) {
+                    for (PermutohedralLattice kernel : kernels) {
                         kernel.splat(from, to, block);
                     }
                 } else {
@@ -262,22 +245,19 @@ public final class DenseCrf {
     /** The result for one mask, whose s the last iteration has left in place of the energies. */
     private RefinedMask result(BinaryMask given, int channel, int channels) {
         byte[] before = given.pixels();
-        byte[] labels = new byte[pixels.length];
         float[] probability = new float[pixels.length];
         int both = 0;
         int either = 0;
         for (int point = 0, at = channel; point < points; point++, at += channels) {
             int pixel = pixels[point];
             int label = energies[at] > 0 ? 1 : 0;
-            labels[pixel] = (byte) label;
             probability[pixel] = 0.5f + 0.5f * energies[at];
             if (before[pixel] != 0 || taken[pixel] == 0) {
                 both += label & before[pixel];
                 either += label | before[pixel];
             }
         }
-        double agreement = either == 0 ? 1 : (double) both / either;
-        return new RefinedMask(new BinaryMask(width, height, labels), probability, agreement);
+        return new RefinedMask(probability, either == 0 ? 1 : (double) both / either);
     }
 
     /**

@@ -4,50 +4,15 @@ package io.flowcut.activities.segment.crf;
  * The inner loops of a lattice filter for a fixed number of channels.
  *
  * <p>Channels of a slot or point lie side by side, so one look-up of a vertex serves all masks of the frame. The number of
- * channels is fixed per implementation because a loop over a few channels costs the JIT more than the arithmetic, and
+ * channels is fixed for each kernel because a loop over a few channels costs the JIT more than the arithmetic, and
  * vertices are taken three at a time, so that the sums of one vertex do not wait for those of another.
  *
  * <p>Slots and weights of the first point begin at {@code start}, those of the next one {@code step} further.
  */
-interface LatticeKernel {
-    int MOST_CHANNELS = 2;
-
-    /** Kernel for 1 to {@link #MOST_CHANNELS} channels. */
-    static LatticeKernel of(int channels) {
-        return switch (channels) {
-            case 1 -> new One();
-            case 2 -> new Two();
-            default -> throw new IllegalArgumentException("no kernel for " + channels + " channels");
-        };
-    }
-
-    /** Values of a slot or point. */
-    int channels();
-
-    /** Adds to each of {@code count} points what three of its vertices hold. */
-    void slice(int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points);
-
-    /** Adds the values of each of {@code count} points to three of its vertices. */
-    void splat(int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values);
-
-    /**
-     * Filters chains of vertices in place by [1/2, 1, 1/2].
-     *
-     * @param chains slots of neighbours, with a 0 before, between and after the chains. Slot 0 holds 0; what is made of it
-     *     goes to slot 1, which nobody reads, so that the loop has no branch
-     * @param end index of the last 0
-     */
-    void blur(int[] chains, int end, float[] values);
-
-    final class One implements LatticeKernel {
+enum LatticeKernel {
+    ONE(1) {
         @Override
-        public int channels() {
-            return 1;
-        }
-
-        @Override
-        public void slice(
-                int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points) {
+        void slice(int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points) {
             for (int p = 0, i = start; p < count; p++, i += step) {
                 points[p] += weights[i] * values[slots[i]]
                         + weights[i + 1] * values[slots[i + 1]]
@@ -56,8 +21,7 @@ interface LatticeKernel {
         }
 
         @Override
-        public void splat(
-                int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values) {
+        void splat(int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values) {
             for (int p = 0, i = start; p < count; p++, i += step) {
                 float v0 = points[p];
                 values[slots[i]] += weights[i] * v0;
@@ -67,7 +31,7 @@ interface LatticeKernel {
         }
 
         @Override
-        public void blur(int[] chains, int end, float[] values) {
+        void blur(int[] chains, int end, float[] values) {
             int at = 0;
             float before0 = 0;
             float here0 = 0;
@@ -80,17 +44,11 @@ interface LatticeKernel {
                 at = next;
             }
         }
-    }
+    },
 
-    final class Two implements LatticeKernel {
+    TWO(2) {
         @Override
-        public int channels() {
-            return 2;
-        }
-
-        @Override
-        public void slice(
-                int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points) {
+        void slice(int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points) {
             for (int p = 0, i = start; p < count * 2; p += 2, i += step) {
                 int a = slots[i] * 2;
                 int b = slots[i + 1] * 2;
@@ -104,8 +62,7 @@ interface LatticeKernel {
         }
 
         @Override
-        public void splat(
-                int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values) {
+        void splat(int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values) {
             for (int p = 0, i = start; p < count * 2; p += 2, i += step) {
                 float v0 = points[p];
                 float v1 = points[p + 1];
@@ -121,7 +78,7 @@ interface LatticeKernel {
         }
 
         @Override
-        public void blur(int[] chains, int end, float[] values) {
+        void blur(int[] chains, int end, float[] values) {
             int at = 0;
             float before0 = 0;
             float here0 = 0;
@@ -141,5 +98,34 @@ interface LatticeKernel {
                 at = next;
             }
         }
+    };
+
+    static final int MOST_CHANNELS = 2;
+
+    /** Values of a slot or point. */
+    final int channels;
+
+    LatticeKernel(int channels) {
+        this.channels = channels;
     }
+
+    /** Kernel for 1 to {@link #MOST_CHANNELS} channels. */
+    static LatticeKernel of(int channels) {
+        return channels == 1 ? ONE : TWO;
+    }
+
+    /** Adds to each of {@code count} points what three of its vertices hold. */
+    abstract void slice(int[] slots, float[] weights, int start, int step, int count, float[] values, float[] points);
+
+    /** Adds the values of each of {@code count} points to three of its vertices. */
+    abstract void splat(int[] slots, float[] weights, int start, int step, int count, float[] points, float[] values);
+
+    /**
+     * Filters chains of vertices in place by [1/2, 1, 1/2].
+     *
+     * @param chains slots of neighbours, with a 0 before, between and after the chains. Slot 0 holds 0; what is made of it
+     *     goes to slot 1, which nobody reads, so that the loop has no branch
+     * @param end index of the last 0
+     */
+    abstract void blur(int[] chains, int end, float[] values);
 }

@@ -136,9 +136,10 @@ public final class MaskRefiner {
             if (runs.area() > 0) {
                 FrameObject source = candidates.get(index).source();
                 ColourHistogram colours = ColourMeter.process(frame, mask);
+                boolean boxOnly = source.boxOnly() && !config.enabled();
                 masks.add(new FrameObject(
                         runs,
-                        source.boxOnly() && !config.enabled(),
+                        boxOnly,
                         source.score(),
                         colours,
                         source.identity(),

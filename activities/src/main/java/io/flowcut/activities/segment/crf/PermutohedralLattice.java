@@ -10,19 +10,20 @@ import java.util.stream.IntStream;
  * <p>The d + 1 vertices of a point are stored side by side, filled up to a multiple of three with slot 0 and weight 0.
  * Slot 0 stands for a vertex that no point touches: it is always 0.
  *
+ * <p>Two arrays of values take turns, so that those of the next iteration are splatted while those of this one are sliced.
+ *
  * <p>Building again reuses the memory. Not thread-safe.
  */
 final class PermutohedralLattice {
     /** The number of places a point is a multiple of this. */
-    static final int GROUP = 3;
+    private static final int GROUP = 3;
 
-    /** Slots 0 and 1 are no vertices; see {@link LatticeKernel#blur}. */
-    private static final int FIRST_SLOT = 2;
+    private static final int BLOCK = 512;
 
     private final int axes;
     private final int places;
     private final SimplexLocator locator;
-    private final VertexTable vertices = new VertexTable(FIRST_SLOT);
+    private final VertexTable vertices = new VertexTable();
     private final long[] stepFromZero;
     private final long[] stepFromOther;
     private int[] slots = new int[0];
@@ -33,6 +34,9 @@ final class PermutohedralLattice {
     private boolean[] first = new boolean[0];
     private final int[][] chains;
     private final int[] chainsEnd;
+    private float[] blurred = new float[0];
+    private float[] target = new float[0];
+    private LatticeKernel kernel = LatticeKernel.ONE;
 
     interface Features {
         /** @param into one row a feature; takes the features of {@code from} first */
@@ -55,24 +59,9 @@ final class PermutohedralLattice {
         chainsEnd = new int[axes];
     }
 
-    /** Slots in use, reserved ones included; values of c channels take {@code slotCount * c} floats. */
-    int slotCount() {
-        return vertices.end();
-    }
-
-    /** Slots and weights of a point, a multiple of {@value #GROUP}. */
-    int places() {
-        return places;
-    }
-
-    /** Slots of all points, {@link #places} a point. */
-    int[] slots() {
-        return slots;
-    }
-
-    /** Weights of all points, {@link #places} a point. */
-    float[] weights() {
-        return weights;
+    /** The slots of the vertices of the first points. */
+    int[] slots(int points) {
+        return Arrays.copyOf(slots, places * points);
     }
 
     /** @param features of the points, each between 0 and its upper limit */
@@ -116,7 +105,7 @@ final class PermutohedralLattice {
             first = new boolean[next.length];
         }
         Arrays.fill(first, 0, axes * end, true);
-        for (int slot = FIRST_SLOT; slot < end; slot++) {
+        for (int slot = VertexTable.FIRST; slot < end; slot++) {
             long key = vertices.key(slot);
             long[] steps = key % axes == 0 ? stepFromZero : stepFromOther;
             for (int axis = 0; axis < axes; axis++) {
@@ -140,7 +129,7 @@ final class PermutohedralLattice {
         int[] list = chains[axis];
         int length = 1;
         list[0] = 0;
-        for (int slot = FIRST_SLOT; slot < end; slot++) {
+        for (int slot = VertexTable.FIRST; slot < end; slot++) {
             int neighbour = next[row + slot];
             if (neighbour == VertexTable.MISSING || !first[row + slot]) {
                 continue;
@@ -155,10 +144,65 @@ final class PermutohedralLattice {
         chainsEnd[axis] = length - 1;
     }
 
-    /** Blurs values that were splatted, by [1/2, 1, 1/2] along each axis in turn. */
-    void blur(float[] values, LatticeKernel kernel) {
+    /**
+     * Turns the filter K of these points into w N^-1/2 K N^-1/2 with N = diag(K 1): normalised symmetrically, and weighted. All of it is
+     * folded into the weights by which points are splatted and sliced.
+     */
+    void normalise(int points, double weight) {
+        use(1);
+        float[] block = new float[BLOCK];
+        Arrays.fill(block, 1);
+        for (int from = 0; from < points; from += BLOCK) {
+            splat(from, Math.min(from + BLOCK, points), block);
+        }
+        blur();
+        float root = (float) Math.sqrt(weight);
+        for (int from = 0; from < points; from += BLOCK) {
+            int to = Math.min(from + BLOCK, points);
+            Arrays.fill(block, 0);
+            slice(from, to, block);
+            for (int point = from; point < to; point++) {
+                float factor = root / (float) Math.sqrt(block[point - from] + 1e-20f);
+                for (int at = point * places; at < (point + 1) * places; at++) {
+                    weights[at] *= factor;
+                }
+            }
+        }
+    }
+
+    /** Begins to filter so many channels on the lattice as it was built last. */
+    void use(int channels) {
+        kernel = LatticeKernel.of(channels);
+        int length = vertices.end() * channels;
+        if (blurred.length < length) {
+            blurred = new float[length + length / 4];
+            target = new float[length + length / 4];
+        }
+        Arrays.fill(target, 0, length, 0);
+    }
+
+    /** Adds points {@code from} to {@code to}, whose values start at 0 in {@code values}. */
+    void splat(int from, int to, float[] values) {
+        for (int place = 0; place < places; place += GROUP) {
+            kernel.splat(slots, weights, from * places + place, places, to - from, values, target);
+        }
+    }
+
+    /** Blurs what was splatted, by [1/2, 1, 1/2] along each axis in turn. Slices read the result from then on, and splats begin anew. */
+    void blur() {
         for (int axis = 0; axis < axes; axis++) {
-            kernel.blur(chains[axis], chainsEnd[axis], values);
+            kernel.blur(chains[axis], chainsEnd[axis], target);
+        }
+        float[] result = target;
+        target = blurred;
+        blurred = result;
+        Arrays.fill(target, 0, vertices.end() * kernel.channels, 0);
+    }
+
+    /** Adds to {@code values}, which starts with point {@code from}, what the last blur left at each point. */
+    void slice(int from, int to, float[] values) {
+        for (int place = 0; place < places; place += GROUP) {
+            kernel.slice(slots, weights, from * places + place, places, to - from, blurred, values);
         }
     }
 }

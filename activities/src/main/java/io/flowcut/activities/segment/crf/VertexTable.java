@@ -10,6 +10,9 @@ final class VertexTable {
     /** What {@link #find} answers for a key that is not there. */
     static final int MISSING = 0;
 
+    /** The number of the first vertex. Slots 0 and 1 are no vertices; see {@link LatticeKernel#blur}. */
+    static final int FIRST = 2;
+
     private static final long EMPTY = -1;
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
@@ -18,19 +21,12 @@ final class VertexTable {
 
     private long[] keys = new long[1 << 10];
     private int shift = 64 - 12;
-    private final int first;
     private int end;
 
-    /** @param first number that the first vertex gets, above {@link #MISSING} */
-    VertexTable(int first) {
-        this.first = first;
-        clear();
-    }
-
-    /** Forgets all vertices and keeps the memory. */
+    /** Begins a lattice: forgets all vertices and keeps the memory. */
     void clear() {
         Arrays.fill(pairs, EMPTY);
-        end = first;
+        end = FIRST;
     }
 
     /** The number after the last one given. */
@@ -62,7 +58,7 @@ final class VertexTable {
         pairs[at] = key;
         pairs[at + 1] = end;
         // A load of at most a half keeps probes short: most look-ups of neighbours in five dimensions miss.
-        if (4 * (end - first + 1) > pairs.length) {
+        if (4 * (end - FIRST + 1) > pairs.length) {
             grow();
         }
         return end++;

@@ -8,12 +8,16 @@ import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.sam2.ImageEmbedding;
 import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -80,32 +84,25 @@ public final class BoxSegmenter implements AutoCloseable {
     private List<Logits> logits(RgbImage image, List<Boxed> boxes, UnaryOperator<Box> views) {
         int side = model.run("loading", Sam::sceneSide);
         Logits[] all = new Logits[boxes.size()];
-        IntStream.range(0, boxes.size())
+        Map<Box, List<Integer>> byView = IntStream.range(0, boxes.size())
                 .boxed()
-                .collect(Collectors.groupingBy(i -> views.apply(boxes.get(i).box())))
-                .forEach((view, members) -> {
-                    ImageEmbedding seen = SamSegmenter.see(model, image.cut(view), side);
-                    BatchSize size = batch.get();
-                    List<Logits> found = model.run(
-                            "an image",
-                            sam -> sam.segment(
-                                    seen,
-                                    members.stream().map(boxes::get).toList(),
-                                    one -> Prompt.box(one.box(), view, side),
-                                    size,
-                                    (one, object) -> inPixels(
-                                            object.logits(),
-                                            side / 4,
-                                            view,
-                                            one.reach().within(view))));
-                    for (int i = 0; i < found.size(); i++) {
-                        all[members.get(i)] = found.get(i);
-                    }
-                });
+                .collect(Collectors.groupingBy(i -> views.apply(boxes.get(i).box())));
+        byView.forEach((view, members) -> {
+            ImageEmbedding seen = SamSegmenter.see(model, image.cut(view), side);
+            BatchSize size = batch.get();
+            Function<Integer, Prompt> prompt = i -> Prompt.box(boxes.get(i).box(), view, side);
+            BiFunction<Integer, Proposal, Logits> keep =
+                    (i, object) -> inPixels(object, view, boxes.get(i).reach().within(view));
+            List<Logits> found = model.run("an image", sam -> sam.segment(seen, members, prompt, size, keep));
+            for (int i = 0; i < found.size(); i++) {
+                all[members.get(i)] = found.get(i);
+            }
+        });
         return List.of(all);
     }
 
-    private static Logits inPixels(float[] logits, int side, Box view, Box box) {
+    private static Logits inPixels(Proposal object, Box view, Box box) {
+        int side = object.side();
         float[] values = new float[(int) box.area()];
         BilinearSampler sampler = new BilinearSampler(side, side);
         for (int y = box.top(), i = 0; y < box.bottom(); y++) {
@@ -113,7 +110,7 @@ public final class BoxSegmenter implements AutoCloseable {
                 sampler.moveTo(
                         (x - view.left() + 0.5f) * side / view.width() - 0.5f,
                         (y - view.top() + 0.5f) * side / view.height() - 0.5f);
-                values[i] = sampler.value(logits, 1, 0);
+                values[i] = sampler.value(object.logits(), 1, 0);
             }
         }
         return new Logits(box, values);

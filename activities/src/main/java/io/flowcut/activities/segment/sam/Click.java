@@ -1,5 +1,7 @@
 package io.flowcut.activities.segment.sam;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 /**
  * A point that a person says is on an object, or not on it.
  *
@@ -8,8 +10,6 @@ package io.flowcut.activities.segment.sam;
  */
 public record Click(float x, float y, boolean on) {
     public Click {
-        if (!(x >= 0 && x <= 1 && y >= 0 && y <= 1)) {
-            throw new IllegalArgumentException("a click lies outside the frame");
-        }
+        checkArgument(x >= 0 && x <= 1 && y >= 0 && y <= 1, "a click lies outside the frame");
     }
 }

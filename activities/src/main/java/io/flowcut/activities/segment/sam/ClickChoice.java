@@ -1,22 +1,24 @@
 package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Prompt.Point;
 import io.flowcut.activities.models.sam2.Proposal;
-import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Suppression;
 import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** Chooses among SAM's answers to the clicks in one frame. Not thread-safe. */
 final class ClickChoice {
     /** Points of a mask that is mended which join the clicks: each prompt has so many of them, the deepest first. */
-    private static final List<Integer> MASK_POINTS = List.of(1, 2, 4, 7);
+    private static final List<Integer> MASK_POINTS = List.of(0, 1, 2, 4, 7);
 
     /** Share of a mask that one negative click takes away at most; a larger answer is the whole of it. */
     private static final double MOST_TAKEN = 0.85;
@@ -35,13 +37,6 @@ final class ClickChoice {
      * @param missed clicks that it contradicts
      */
     private record Answer(Proposal proposal, Rle mask, long missed) {}
-
-    /** A place in pixels of the image that SAM sees. */
-    private record Point(float x, float y, boolean on) {
-        Point inverted() {
-            return new Point(x, y, !on);
-        }
-    }
 
     ClickChoice(Segmenter segmenter, int width, int height) {
         this.segmenter = segmenter;
@@ -100,10 +95,9 @@ final class ClickChoice {
     /** A mask that is known, as if SAM had predicted it. What the object is as a whole comes from SAM's answer that is most like it. */
     SamMask given(int frame, Rle mask) {
         Crop crop = crops.of(frame, mask.box());
-        Proposal alike = Collections.max(
-                inBox(crop, mask.box()),
-                Comparator.comparingDouble(
-                        answer -> crops.mask(crop, answer).mask().iou(mask)));
+        ToDoubleFunction<Proposal> likeness =
+                answer -> crops.mask(crop, answer).mask().iou(mask);
+        Proposal alike = Collections.max(inBox(crop, mask.box()), Comparator.comparingDouble(likeness));
         return crops.mask(crop, new Proposal(logits(mask, crop), 1, 1, alike.pointer()));
     }
 
@@ -156,19 +150,16 @@ final class ClickChoice {
 
     /** A mask without the objects that negative clicks are on. Both are at the size of the logits. */
     private Rle kept(Crop crop, Rle mask, List<Click> clicks) {
-        List<Point> wanted = clicks.stream()
-                .filter(Click::on)
-                .map(click -> point(crop, click).inverted())
-                .toList();
         Rle rest = mask;
-        for (Click click : clicks.stream().filter(one -> !one.on()).toList()) {
-            List<Point> unwanted = Stream.concat(
-                            wanted.stream(), Stream.of(point(crop, click).inverted()))
+        for (Click negative : clicks.stream().filter(click -> !click.on()).toList()) {
+            // SAM is asked for the unwanted object, so the clicks change their meaning.
+            List<Point> unwanted = Stream.concat(clicks.stream().filter(Click::on), Stream.of(negative))
+                    .map(click -> point(crop, click, !click.on()))
                     .toList();
             Rle before = rest;
-            rest = ask(crop, unwanted, List.of(), unwanted)
-                    .filter(answer -> answer.missed() == 0
-                            && Rle.intersection(answer.mask(), before) < MOST_TAKEN * before.area())
+            rest = ask(crop, Prompt.of(unwanted), unwanted)
+                    .filter(answer -> answer.missed() == 0)
+                    .filter(answer -> Rle.intersection(answer.mask(), before) < MOST_TAKEN * before.area())
                     .max(Comparator.comparingDouble(ClickChoice::wholeness))
                     .map(answer -> before.without(answer.mask()))
                     .orElse(before);
@@ -182,84 +173,73 @@ final class ClickChoice {
      * @param like what the object looks like so far, at the size of the logits
      */
     private List<Answer> answers(Crop crop, List<Click> clicks, List<Click> box, Optional<Rle> like) {
-        List<Point> corners = box.stream().map(corner -> point(crop, corner)).toList();
-        List<Point> points = clicks.stream().map(click -> point(crop, click)).toList();
-        List<Point> maskPoints = like.map(ClickChoice::maskPoints).orElse(List.of());
-        ToDoubleFunction<Answer> weight = answer -> like.map(
-                        mask -> answer.mask().iou(mask) * answer.proposal().score())
-                .orElseGet(() -> corners.isEmpty() ? wholeness(answer) : fit(answer, corners));
-        List<Answer> bestFirst = Stream.concat(Stream.of(0), MASK_POINTS.stream())
+        List<Point> corners =
+                box.stream().map(corner -> point(crop, corner, true)).toList();
+        List<Point> points =
+                clicks.stream().map(click -> point(crop, click, click.on())).toList();
+        List<Point> maskPoints =
+                like.map(mask -> MaskPrompts.points(mask.decode())).orElse(List.of());
+        Comparator<Answer> byWeight = Comparator.comparingDouble(answer -> weight(answer, corners, like));
+        List<Answer> bestFirst = MASK_POINTS.stream()
                 .map(count -> Stream.concat(maskPoints.stream().limit(count), points.stream())
                         .toList())
                 .filter(prompt -> !corners.isEmpty() || prompt.stream().anyMatch(Point::on))
                 .distinct()
-                .flatMap(prompt -> ask(crop, prompt, corners, points))
-                .sorted(Comparator.comparingLong(Answer::missed)
-                        .thenComparing(Comparator.comparingDouble(weight).reversed()))
+                .flatMap(prompt -> ask(crop, within(Prompt.of(prompt), corners), points))
+                .sorted(Comparator.comparingLong(Answer::missed).thenComparing(byWeight.reversed()))
                 .toList();
         return Suppression.greedy(bestFirst, (better, one) -> better.mask().iou(one.mask()) >= ALIKE)
                 .limit(ALTERNATIVES)
                 .toList();
     }
 
-    /** People draw a box closely around the object. */
-    private static double fit(Answer answer, List<Point> corners) {
-        Box box = corners.stream()
+    private static double weight(Answer answer, List<Point> corners, Optional<Rle> like) {
+        if (like.isPresent()) {
+            return answer.mask().iou(like.get()) * answer.proposal().score();
+        }
+        // People draw a box closely around the object.
+        return corners.stream()
                 .map(corner -> new Box(cell(corner.x()), cell(corner.y()), 1, 1))
                 .reduce(Box::with)
-                .orElseThrow();
-        return answer.mask().box().iou(box) * answer.proposal().score();
+                .map(box -> answer.mask().box().iou(box) * answer.proposal().score())
+                .orElse(wholeness(answer));
     }
 
     /** @param clicks what the answers are held against */
-    private Stream<Answer> ask(Crop crop, List<Point> prompt, List<Point> corners, List<Point> clicks) {
-        return segmenter.propose(crop, prompt(prompt, corners)).stream()
-                .map(proposal -> answer(proposal, clicks))
-                .filter(answer ->
-                        answer.proposal().presence() > 0 && answer.mask().area() > 0);
+    private Stream<Answer> ask(Crop crop, Prompt prompt, List<Point> clicks) {
+        List<Answer> answers = new ArrayList<>();
+        for (Proposal proposal : segmenter.propose(crop, prompt)) {
+            Predicate<Point> covered =
+                    click -> proposal.logits()[cell(click.y()) * proposal.side() + cell(click.x())] > 0;
+            long missed = clicks.stream()
+                    .filter(click -> covered.test(click) != click.on())
+                    .count();
+            answers.add(new Answer(proposal, proposal.above(0), missed));
+        }
+        return answers.stream().filter(one -> one.proposal.presence() > 0 && one.mask.area() > 0);
     }
 
-    private static List<Point> maskPoints(Rle mask) {
-        return MaskPrompts.points(mask.decode()).stream()
-                .map(point -> new Point(point[0], point[1], /* on= */ true))
-                .toList();
-    }
-
-    private Point point(Crop crop, Click click) {
+    /** A click in pixels of the image that SAM sees. */
+    private Point point(Crop crop, Click click, boolean on) {
         Box at = pixel(click);
         Box box = crop.box();
         int side = 4 * segmenter.logits();
-        return new Point(
-                side * (at.left() + 0.5f - box.left()) / box.width(),
-                side * (at.top() + 0.5f - box.top()) / box.height(),
-                click.on());
+        float x = side * (at.left() + 0.5f - box.left()) / box.width();
+        return new Point(x, side * (at.top() + 0.5f - box.top()) / box.height(), on);
     }
 
-    private static Prompt prompt(List<Point> clicks, List<Point> corners) {
-        Prompt prompt = Prompt.NONE;
-        for (Point click : clicks) {
-            prompt = prompt.with(click.x(), click.y(), click.on() ? Prompt.ON : Prompt.OFF);
-        }
+    private static Prompt within(Prompt prompt, List<Point> corners) {
         if (corners.isEmpty()) {
             return prompt;
         }
         Point a = corners.get(0);
         Point b = corners.get(1);
-        return prompt.within(Math.min(a.x, b.x), Math.min(a.y, b.y), Math.max(a.x, b.x), Math.max(a.y, b.y));
+        return prompt.within(
+                Math.min(a.x(), b.x()), Math.min(a.y(), b.y()), Math.max(a.x(), b.x()), Math.max(a.y(), b.y()));
     }
 
     /** The row or column of the logits that has a place. */
     private static int cell(float place) {
         return (int) (place / 4);
-    }
-
-    private Answer answer(Proposal proposal, List<Point> clicks) {
-        int side = segmenter.logits();
-        float[] logits = proposal.logits();
-        BinaryMask mask = BinaryMask.where(side, side, new Box(0, 0, side, side), pixel -> logits[pixel] > 0);
-        long missed = clicks.stream()
-                .filter(click -> (logits[cell(click.y()) * side + cell(click.x())] > 0) != click.on())
-                .count();
-        return new Answer(proposal, Rle.encode(mask), missed);
     }
 }

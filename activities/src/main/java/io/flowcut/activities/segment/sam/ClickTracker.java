@@ -69,7 +69,14 @@ public final class ClickTracker implements AutoCloseable {
      * @param quick whether a rough mask will do
      */
     public Optional<Answer> mask(Clicks clicks, boolean quick) {
-        return seed(clicks, quick)
+        Optional<Rle> earlier =
+                clicks.earlier().map(mask -> mask.resized(width, height)).filter(mask -> mask.area() > 0);
+        if (clicks.points().isEmpty() && clicks.box().isEmpty()) {
+            choice.prepare(clicks.frame(), earlier);
+            return Optional.empty();
+        }
+        return choice.first(clicks.frame(), clicks.points(), clicks.box(), earlier, clicks.choice())
+                .map(rough -> quick ? rough : choice.refined(rough, clicks.points(), clicks.box()))
                 .map(seed -> new Answer(
                         seed.mask(),
                         clicks.leaveExtentOpen() ? Optional.of(SoftMask.of(seed, model.identity())) : Optional.empty(),
@@ -92,17 +99,6 @@ public final class ClickTracker implements AutoCloseable {
                 .filter(soft -> soft.model().equals(model.identity()))
                 .map(soft -> soft.in(seen.frame(), choice.crops()))
                 .orElseGet(() -> choice.given(seen.frame(), seen.mask().resized(width, height)));
-    }
-
-    private Optional<SamMask> seed(Clicks clicks, boolean quick) {
-        Optional<Rle> earlier =
-                clicks.earlier().map(mask -> mask.resized(width, height)).filter(mask -> mask.area() > 0);
-        if (clicks.points().isEmpty() && clicks.box().isEmpty()) {
-            choice.prepare(clicks.frame(), earlier);
-            return Optional.empty();
-        }
-        return choice.first(clicks.frame(), clicks.points(), clicks.box(), earlier, clicks.choice())
-                .map(mask -> quick ? mask : choice.refined(mask, clicks.points(), clicks.box()));
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Chooses the crops of a shot. To see one takes SAM longest, so objects near each other share theirs. Thread-safe. */
 final class Crops {
@@ -30,7 +29,7 @@ final class Crops {
     synchronized Crop of(int frame, Box object) {
         Box least = around(object, LEAST_MARGIN);
         for (Crop crop : chosen) {
-            if (crop.frame() == frame && crop.box().with(least).equals(crop.box()) && isClose(crop, object)) {
+            if (crop.frame() == frame && crop.box().with(least).equals(crop.box()) && isClose(crop.box(), object)) {
                 return crop;
             }
         }
@@ -41,27 +40,23 @@ final class Crops {
 
     /** A proposal in a crop as a mask of the frame. */
     SamMask mask(Crop crop, Proposal proposal) {
-        return new SamMask(crop, proposal, whole.width(), whole.height());
+        return SamMask.of(crop, proposal, whole.width(), whole.height());
     }
 
     /** Prepares one crop for several objects of a frame, as far as each of them is still seen closely enough in it. */
     synchronized void share(int frame, List<Box> objects) {
         List<Box> group = new ArrayList<>();
+        Box common = null;
         for (Box object : objects) {
-            group.add(object);
-            Crop crop = common(frame, group);
-            if (!group.stream().allMatch(member -> isClose(crop, member))) {
-                group.remove(group.size() - 1);
+            Box wider = common == null ? around(object, MARGIN) : common.with(around(object, MARGIN));
+            if (isClose(wider, object) && group.stream().allMatch(member -> isClose(wider, member))) {
+                group.add(object);
+                common = wider;
             }
         }
-        if (group.size() > 1) {
-            chosen.add(common(frame, group));
+        if (common != null && group.size() > 1) {
+            chosen.add(new Crop(frame, common));
         }
-    }
-
-    private Crop common(int frame, List<Box> objects) {
-        Stream<Box> own = objects.stream().map(object -> around(object, MARGIN));
-        return new Crop(frame, own.reduce(Box::with).orElseThrow());
     }
 
     Crop whole(int frame) {
@@ -71,15 +66,15 @@ final class Crops {
     /** Whether a crop is close enough to what was found in it, and cuts nothing off. */
     boolean showsWell(Crop crop, Box found) {
         Box box = crop.box();
-        return isClose(crop, found)
+        return isClose(box, found)
                 && (box.left() == 0 || found.left() > box.left())
                 && (box.top() == 0 || found.top() > box.top())
                 && (box.right() == whole.right() || found.right() < box.right())
                 && (box.bottom() == whole.bottom() || found.bottom() < box.bottom());
     }
 
-    private boolean isClose(Crop crop, Box object) {
-        return crop.box().area() <= WIDEST * around(object, MARGIN).area();
+    private boolean isClose(Box crop, Box object) {
+        return crop.area() <= WIDEST * around(object, MARGIN).area();
     }
 
     /** At the border of the frame it is moved, not cut. */
@@ -89,10 +84,8 @@ final class Crops {
         int margin = (int) (share * unit);
         int width = Math.min(whole.width(), object.width() + 2 * margin);
         int height = Math.min(whole.height(), object.height() + 2 * margin);
-        return new Box(
-                Math.max(0, Math.min(whole.width() - width, object.left() - margin)),
-                Math.max(0, Math.min(whole.height() - height, object.top() - margin)),
-                width,
-                height);
+        int left = Math.max(0, Math.min(whole.width() - width, object.left() - margin));
+        int top = Math.max(0, Math.min(whole.height() - height, object.top() - margin));
+        return new Box(left, top, width, height);
     }
 }

@@ -4,11 +4,11 @@ import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Prompt.Point;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The point and box prompts for a mask, in pixels of the image that SAM sees. */
 final class MaskPrompts {
@@ -31,32 +31,27 @@ final class MaskPrompts {
      * @param mask at the size of SAM's logits
      */
     static List<Weighted> of(BinaryMask mask) {
-        Optional<Box> box = mask.box();
-        if (box.isEmpty()) {
+        Box box = mask.box().orElse(null);
+        if (box == null) {
             return List.of();
         }
-        List<float[]> points = points(mask);
+        List<Point> points = points(mask);
         List<Weighted> prompts = new ArrayList<>();
-        points.forEach(point -> prompts.add(new Weighted(Prompt.point(point[0], point[1]), 1.0 / points.size())));
-        prompts.add(new Weighted(in(box.get(), List.of()), BOX_VOTES));
-        prompts.add(new Weighted(in(box.get(), points.subList(0, Math.min(WITH_BOX, points.size()))), BOX_VOTES));
+        points.forEach(point -> prompts.add(new Weighted(Prompt.of(List.of(point)), 1.0 / points.size())));
+        for (int count : new int[] {0, Math.min(WITH_BOX, points.size())}) {
+            Prompt inside = Prompt.of(points.subList(0, count));
+            prompts.add(new Weighted(
+                    inside.within(4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom()), BOX_VOTES));
+        }
         return prompts;
     }
 
-    private static Prompt in(Box box, List<float[]> points) {
-        Prompt prompt = Prompt.NONE;
-        for (float[] point : points) {
-            prompt = prompt.with(point[0], point[1], Prompt.ON);
-        }
-        return prompt.within(4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom());
-    }
-
     /** The deepest point first. Each one clears about its share of the mask, so that they cover it evenly. */
-    static List<float[]> points(BinaryMask mask) {
+    static List<Point> points(BinaryMask mask) {
         int side = mask.width();
         float[] depth = PlaneFilter.depth(mask.pixels(), side, side);
         double reach = Math.max(3, 0.9 * Math.sqrt(mask.area() / (double) POINTS));
-        List<float[]> points = new ArrayList<>();
+        List<Point> points = new ArrayList<>();
         while (points.size() < POINTS) {
             int deepest = Tensor.argmax(depth, 0, depth.length);
             if (depth[deepest] <= 0) {
@@ -64,7 +59,7 @@ final class MaskPrompts {
             }
             int x = deepest % side;
             int y = deepest / side;
-            points.add(new float[] {4 * (x + 0.5f), 4 * (y + 0.5f)});
+            points.add(new Point(4 * (x + 0.5f), 4 * (y + 0.5f), /* on= */ true));
             for (int i = 0; i < depth.length; i++) {
                 if (FlowField.length(i % side - x, Math.floorDiv(i, side) - y) < reach) {
                     depth[i] = 0;

@@ -9,15 +9,15 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /** Follows several objects of a video from their prompts, as a review follows one from its clicks. Objects near each other share SAM's encoder. Not thread-safe. */
 public final class PromptFollower implements AutoCloseable {
@@ -57,6 +57,9 @@ public final class PromptFollower implements AutoCloseable {
             this.range = range;
         }
     }
+
+    /** @param steadiness IoU of the mask with that of the object's last frame */
+    private record Sighting(int number, ObjectFollower follower, SamMask found, double steadiness) {}
 
     /**
      * What says which object is meant, on the grid of the images.
@@ -110,16 +113,18 @@ public final class PromptFollower implements AutoCloseable {
     public Map<Integer, Map<Integer, FrameObject>> advance(int from, int to) {
         objects.values().removeIf(object -> object.follower.isLostFor(PATIENCE));
         Map<Followed, Rle> before = new HashMap<>();
-        objects.values().forEach(object -> before.put(object, object.follower.recent()));
-        Map<Integer, Map<Integer, Followed>> due =
-                new TreeMap<>(from < to ? Comparator.<Integer>naturalOrder() : Comparator.<Integer>reverseOrder());
-        objects.forEach((number, object) -> IntStream.rangeClosed(1, object.steps)
-                .map(step -> between(from, to, step * STEPS / object.steps))
-                .filter(frame -> frame != from && object.range.first() <= frame && frame < object.range.end())
-                .forEach(frame ->
-                        due.computeIfAbsent(frame, none -> new TreeMap<>()).put(number, object)));
+        NavigableMap<Integer, Map<Integer, ObjectFollower>> due = new TreeMap<>();
+        objects.forEach((number, object) -> {
+            before.put(object, object.follower.recent());
+            for (int step = 1; step <= object.steps; step++) {
+                int frame = between(from, to, step * STEPS / object.steps);
+                if (frame != from && object.range.first() <= frame && frame < object.range.end()) {
+                    due.computeIfAbsent(frame, none -> new TreeMap<>()).put(number, object.follower);
+                }
+            }
+        });
         Map<Integer, Map<Integer, FrameObject>> seen = new TreeMap<>();
-        due.forEach((frame, some) -> seen.put(frame, look(frame, some)));
+        (from < to ? due : due.descendingMap()).forEach((frame, some) -> seen.put(frame, look(frame, some)));
         before.forEach((object, mask) -> {
             double alike = object.follower.expected().isEmpty() ? 1 : shapeIou(mask, object.follower.recent());
             object.steps = alike < FAST ? STEPS : alike < CHANGING ? 2 : 1;
@@ -127,33 +132,28 @@ public final class PromptFollower implements AutoCloseable {
         return seen;
     }
 
-    private Map<Integer, FrameObject> look(int frame, Map<Integer, Followed> some) {
+    private Map<Integer, FrameObject> look(int frame, Map<Integer, ObjectFollower> some) {
         share(
                 frame,
-                some.values().stream()
-                        .flatMap(object -> object.follower.expected().stream())
-                        .toList());
-        Map<Integer, SamMask> found = new TreeMap<>();
-        Map<Integer, Double> steady = new HashMap<>();
-        some.forEach((number, object) -> {
-            SamMask mask = object.follower.find(frame, Optional.empty());
-            found.put(number, mask);
-            steady.put(
-                    number,
-                    object.follower.expected().isEmpty() ? 0 : mask.mask().iou(object.follower.recent()));
+                some.values().stream().flatMap(one -> one.expected().stream()).toList());
+        List<Sighting> sightings = new ArrayList<>();
+        some.forEach((number, follower) -> {
+            SamMask found = follower.find(frame, Optional.empty());
+            double steadiness = follower.expected().isEmpty() ? 0 : found.mask().iou(follower.recent());
+            sightings.add(new Sighting(number, follower, found, steadiness));
         });
         // SAM takes a neighbour for an object that is hidden. The one that has changed least is the true one.
+        sightings.sort(Comparator.comparingDouble(Sighting::steadiness).reversed());
         Map<Integer, FrameObject> seen = new TreeMap<>();
-        some.keySet().stream()
-                .sorted(Comparator.comparing(steady::get).reversed())
-                .forEachOrdered(number -> {
-                    Optional<SamMask> own = Optional.ofNullable(found.get(number))
-                            .filter(mask -> mask.isSeen()
-                                    && seen.values().stream()
-                                            .allMatch(other -> other.mask().iou(mask.mask()) < SAME));
-                    Objects.requireNonNull(some.get(number)).follower.take(own);
-                    own.ifPresent(mask -> seen.put(number, object(mask)));
-                });
+        for (Sighting one : sightings) {
+            Rle mask = one.found.mask();
+            boolean own = mask.area() > 0
+                    && seen.values().stream().allMatch(other -> other.mask().iou(mask) < SAME);
+            one.follower.take(own ? Optional.of(one.found) : Optional.empty());
+            if (own) {
+                seen.put(one.number, object(one.found));
+            }
+        }
         return seen;
     }
 
@@ -161,11 +161,9 @@ public final class PromptFollower implements AutoCloseable {
     private static double shapeIou(Rle one, Rle other) {
         Box from = one.box();
         Box to = other.box();
-        return BoxedMask.of(one)
-                .moved(
-                        (to.left() + to.right() - from.left() - from.right()) / 2.0,
-                        (to.top() + to.bottom() - from.top() - from.bottom()) / 2.0)
-                .iou(BoxedMask.of(other));
+        double across = (to.left() + to.right() - from.left() - from.right()) / 2.0;
+        double down = (to.top() + to.bottom() - from.top() - from.bottom()) / 2.0;
+        return BoxedMask.of(one).moved(across, down).iou(BoxedMask.of(other));
     }
 
     private static FrameObject object(SamMask mask) {

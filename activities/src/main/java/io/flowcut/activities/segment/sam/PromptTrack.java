@@ -1,13 +1,16 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.collect.Maps;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The prompt for an object: a track of FlowCut's own, or what the objects that SAM follows have left of it.
@@ -22,16 +25,11 @@ record PromptTrack(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMas
     /** Half the width of a rim, in units of the root of the mask's area. */
     private static final double RIM = 0.035;
 
-    static PromptTrack of(Track track) {
-        NavigableMap<Integer, TrackMask> masks = new TreeMap<>();
-        track.masks().forEach(mask -> masks.put(mask.frame(), mask));
-        return new PromptTrack(masks, masks);
-    }
-
-    PromptTrack in(Set<Integer> frames) {
-        NavigableMap<Integer, TrackMask> some = new TreeMap<>(masks);
-        some.keySet().retainAll(frames);
-        return new PromptTrack(some, track);
+    /** A track in some of its frames. */
+    static PromptTrack of(Track track, Set<Integer> frames) {
+        Map<Integer, TrackMask> all = new HashMap<>();
+        track.masks().forEach(mask -> all.put(mask.frame(), mask));
+        return new PromptTrack(new TreeMap<>(Maps.filterKeys(all, frames::contains)), all);
     }
 
     /** What an object leaves, without the rim around that object. */
@@ -67,10 +65,8 @@ record PromptTrack(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMas
 
     /** Ranks prompts as scores rank tracks. */
     double weight() {
-        return masks.values().stream()
-                        .mapToDouble(mask -> mask.score() * Math.sqrt(share(mask)))
-                        .sum()
-                / Math.sqrt(Math.max(1, masks.size()));
+        ToDoubleFunction<TrackMask> weight = mask -> mask.score() * Math.sqrt(share(mask));
+        return masks.values().stream().mapToDouble(weight).sum() / Math.sqrt(Math.max(1, masks.size()));
     }
 
     private double share(TrackMask mask) {

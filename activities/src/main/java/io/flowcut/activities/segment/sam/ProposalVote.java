@@ -1,10 +1,8 @@
 package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.models.sam2.Proposal;
-import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,36 +29,32 @@ final class ProposalVote {
     /** What the winner's logits are multiplied by, because SAM learned to track masks that leave no doubt. */
     private static final float SHARPER = 4;
 
-    private record Ballot(Proposal proposal, BitSet mask, double quality, double weight) {}
+    private record Ballot(Proposal proposal, Rle mask, double quality, double weight) {}
 
     private final List<Ballot> ballots = new ArrayList<>();
-    private final int promptArea;
-    private final BitSet foreground = new BitSet();
+    private final long promptArea;
+    private final Rle foreground;
 
     /** @param foreground all of it that no object has yet */
-    ProposalVote(Rle prompt, BinaryMask foreground) {
-        promptArea = (int) prompt.area();
-        for (int i = 0; i < foreground.pixels().length; i++) {
-            this.foreground.set(i, foreground.pixels()[i] != 0);
-        }
+    ProposalVote(Rle prompt, Rle foreground) {
+        promptArea = prompt.area();
+        this.foreground = foreground;
     }
 
     /** Counts the proposals for one prompt, by SAM's predicted IoU, their stability, their size and their share of foreground. */
     void add(List<Proposal> proposals, double votes) {
-        int largest = proposals.stream()
-                .mapToInt(one -> above(one, 0).cardinality())
-                .max()
-                .orElse(0);
+        long largest =
+                proposals.stream().mapToLong(one -> one.above(0).area()).max().orElse(0);
         for (Proposal proposal : proposals) {
-            BitSet mask = above(proposal, 0);
-            double area = Math.max(1, mask.cardinality());
+            Rle mask = proposal.above(0);
+            double area = (double) Math.max(1, mask.area());
             double quality = quality(proposal);
             double weight = votes
                     * (area >= largest ? 1 : PART_VOTES)
                     * proposal.score()
                     * quality
                     * Math.sqrt(Math.min(1, area / promptArea))
-                    * ramp(shared(mask, foreground) / area, LEAST_INSIDE, INSIDE);
+                    * ramp(Rle.intersection(mask, foreground) / area, LEAST_INSIDE, INSIDE);
             if (weight > 0) {
                 ballots.add(new Ballot(proposal, mask, quality, weight));
             }
@@ -69,10 +63,10 @@ final class ProposalVote {
 
     /** The votes for a mask; about 1 when all prompts agree on it and SAM is sure. */
     double support(Proposal proposal) {
-        return support(above(proposal, 0));
+        return support(proposal.above(0));
     }
 
-    private double support(BitSet mask) {
+    private double support(Rle mask) {
         return ballots.stream().mapToDouble(ballot -> support(ballot, mask)).sum();
     }
 
@@ -96,31 +90,14 @@ final class ProposalVote {
         return new Proposal(mean, won.score(), won.presence(), won.pointer());
     }
 
-    private static double support(Ballot ballot, BitSet mask) {
-        double both = shared(ballot.mask(), mask);
-        return ballot.weight()
-                * ramp(both / (ballot.mask().cardinality() + mask.cardinality() - both), LEAST_IOU, SAME_IOU);
+    private static double support(Ballot ballot, Rle mask) {
+        return ballot.weight() * ramp(ballot.mask().iou(mask), LEAST_IOU, SAME_IOU);
     }
 
     /** The predicted IoU times the stability: how little the mask changes with the threshold (Kirillov et al., 2023). */
     private static double quality(Proposal proposal) {
-        return proposal.score()
-                * above(proposal, 1).cardinality()
-                / Math.max(1, above(proposal, -1).cardinality());
-    }
-
-    private static BitSet above(Proposal proposal, float threshold) {
-        BitSet mask = new BitSet(proposal.logits().length);
-        for (int i = 0; i < proposal.logits().length; i++) {
-            mask.set(i, proposal.logits()[i] > threshold);
-        }
-        return mask;
-    }
-
-    private static int shared(BitSet one, BitSet other) {
-        BitSet both = (BitSet) one.clone();
-        both.and(other);
-        return both.cardinality();
+        long sure = proposal.above(1).area();
+        return proposal.score() * sure / Math.max(1, proposal.above(-1).area());
     }
 
     private static double ramp(double value, double from, double to) {

@@ -41,27 +41,21 @@ final class SamSegmenter implements Segmenter {
     /**
      * @param model stays open
      * @param input the height and width at which it sees crops
-     * @param keptBytes at most {@link #KEPT_BYTES}
+     * @param bytes at most {@link #KEPT_BYTES}
      * @param alive run before each question; may throw to end the work
      */
     SamSegmenter(
-            Model<Sam> model,
-            Function<Sam, Integer> input,
-            IntFunction<RgbImage> frames,
-            long keptBytes,
-            Runnable alive) {
+            Model<Sam> model, Function<Sam, Integer> input, IntFunction<RgbImage> frames, long bytes, Runnable alive) {
         this.model = model;
         this.frames = frames;
         this.alive = alive;
         side = model.run("loading", input);
-        seen = Caffeine.newBuilder()
-                .maximumSize(keptBytes / (BYTES_PER_PIXEL * side * side))
-                .executor(Runnable::run)
-                .build();
-        memories = Caffeine.newBuilder()
-                .maximumSize(MEMORIES_BYTES / side / side)
-                .executor(Runnable::run)
-                .build();
+        seen = cache(bytes / (BYTES_PER_PIXEL * side * side));
+        memories = cache(MEMORIES_BYTES / side / side);
+    }
+
+    private static <K, V> Cache<K, V> cache(long size) {
+        return Caffeine.newBuilder().maximumSize(size).executor(Runnable::run).build();
     }
 
     /** @param name of a model in the cache, or its folder */

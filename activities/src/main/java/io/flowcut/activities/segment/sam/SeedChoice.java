@@ -5,6 +5,7 @@ import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -44,10 +45,8 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
                 mask -> probe(mask, foreground.apply(mask.frame())));
         List<Seed> winners = new ArrayList<>();
         for (Probe probe : probes) {
-            probe.vote()
-                    .winner()
-                    .ifPresent(winner -> winners.add(new Seed(
-                            crops.mask(probe.crop(), winner), probe.vote().support(winner))));
+            ProposalVote vote = probe.vote();
+            vote.winner().ifPresent(won -> winners.add(new Seed(crops.mask(probe.crop(), won), vote.support(won))));
         }
         // Tracking takes most of the time, so only the better half of the winners is compared.
         return winners.stream()
@@ -62,12 +61,11 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
 
     /** Evenly spread over the masks that are not much smaller than usual, as those of an occluded object are. */
     private static List<TrackMask> frames(PromptTrack prompt, int most) {
-        double usual = Median.of(prompt.masks().values().stream()
-                .mapToDouble(mask -> (double) mask.mask().area())
-                .toArray());
-        List<TrackMask> whole = prompt.masks().values().stream()
-                .filter(mask -> mask.mask().area() > usual / 2)
-                .toList();
+        Collection<TrackMask> all = prompt.masks().values();
+        double usual = Median.of(
+                all.stream().mapToDouble(one -> (double) one.mask().area()).toArray());
+        List<TrackMask> whole =
+                all.stream().filter(one -> one.mask().area() > usual / 2).toList();
         int count = Math.min(most, whole.size());
         return IntStream.range(0, count)
                 .mapToObj(i -> whole.get((2 * i + 1) * whole.size() / (2 * count)))
@@ -77,8 +75,7 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
     private Probe probe(TrackMask prompt, Rle foreground) {
         Crop crop = crops.of(prompt.frame(), prompt.mask().box());
         Rle mask = crop.cut(prompt.mask(), segmenter.logits());
-        ProposalVote vote =
-                new ProposalVote(mask, crop.cut(foreground, segmenter.logits()).decode());
+        ProposalVote vote = new ProposalVote(mask, crop.cut(foreground, segmenter.logits()));
         MaskPrompts.of(mask.decode()).forEach(one -> vote.add(segmenter.propose(crop, one.prompt()), one.votes()));
         return new Probe(crop, vote);
     }

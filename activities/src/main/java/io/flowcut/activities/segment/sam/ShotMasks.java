@@ -1,6 +1,7 @@
 package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.flow.FlowEstimator;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.ColourHistogram;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Identity;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /**
  * The masks of a shot by SAM: objects are {@linkplain ShotTracker followed} through key frames and carried through the
@@ -30,8 +32,6 @@ final class ShotMasks {
     private final Shot shot;
     private final ShotTracker tracker;
     private final FlowEstimator flow;
-    private final int width;
-    private final int height;
 
     /** Masks that SAM may still predict between key frames. */
     private int allowed;
@@ -39,23 +39,20 @@ final class ShotMasks {
     ShotMasks(Shot shot, Segmenter segmenter, FlowEstimator flow) {
         this.shot = shot;
         this.flow = flow;
-        width = shot.images().get(0).width();
-        height = shot.images().get(0).height();
-        tracker = new ShotTracker(segmenter, new Crops(width, height), shot);
+        tracker = new ShotTracker(segmenter, shot);
     }
 
     /** The masks of each frame, at the size of the images. */
     List<List<FrameObject>> process() {
         List<ShotTracker.Found> objects = tracker.process();
-        if (objects.isEmpty()) {
-            // Identities from before say nothing beside those that SAM gives in other windows.
-            return shot.masks().stream()
-                    .map(frame -> frame.stream()
-                            .map(own -> unconfirmed(own, own.mask()))
-                            .toList())
-                    .toList();
+        if (!objects.isEmpty()) {
+            return carry(objects);
         }
-        return carry(objects);
+        // Identities from before say nothing beside those that SAM gives in other windows.
+        UnaryOperator<FrameObject> kept = own -> unconfirmed(own, own.mask());
+        return shot.masks().stream()
+                .map(frame -> frame.stream().map(kept).toList())
+                .toList();
     }
 
     /** While SAM works on one span, another thread counts the votes of the one before, and estimates the flow of the next. */
@@ -92,7 +89,8 @@ final class ShotMasks {
     }
 
     private List<FrameObject> masks(List<ShotTracker.Found> objects, List<MaskVote.Claim> claims, int frame) {
-        List<Rle> voted = MaskVote.on(claims, width, height);
+        RgbImage image = shot.images().get(frame);
+        List<Rle> voted = MaskVote.on(claims, image.width(), image.height());
         List<FrameObject> masks = new ArrayList<>();
         for (int i = 0; i < voted.size(); i++) {
             Rle segmented = voted.get(i);
@@ -100,7 +98,7 @@ final class ShotMasks {
                 // The masks that led to it were good enough to be matched.
                 double score = Math.max(
                         MatchingConfig.DEFAULT.minMaskScore(), objects.get(i).score());
-                ColourHistogram colours = ColourMeter.process(shot.images().get(frame), segmented.decode());
+                ColourHistogram colours = ColourMeter.process(image, segmented.decode());
                 Identity identity = new Identity(shot.first(), i, /* whole= */ true);
                 masks.add(new FrameObject(segmented, score, colours).with(identity, null, null));
             }

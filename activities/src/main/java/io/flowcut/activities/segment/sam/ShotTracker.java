@@ -41,11 +41,13 @@ final class ShotTracker {
     private final Shot shot;
     private final NavigableSet<Integer> keys = new TreeSet<>();
 
-    ShotTracker(Segmenter segmenter, Crops crops, Shot shot) {
-        this.segmenter = segmenter;
-        this.crops = crops;
+    /** What the objects that were found have left of the tracks. */
+    private final List<PromptTrack> prompts = new ArrayList<>();
 
+    ShotTracker(Segmenter segmenter, Shot shot) {
+        this.segmenter = segmenter;
         this.shot = shot;
+        crops = new Crops(shot.images().get(0).width(), shot.images().get(0).height());
         int frames = shot.images().size();
         // Counted in the video, so that the frames with objectness are among them.
         for (int frame = Math.floorMod(-shot.first(), STRIDE); frame < frames; frame += STRIDE) {
@@ -65,9 +67,7 @@ final class ShotTracker {
 
     /** The objects that the tracks of the shot prompt. */
     List<Found> process() {
-        List<PromptTrack> prompts = new ArrayList<>(shot.tracks().stream()
-                .map(track -> PromptTrack.of(track).in(keys))
-                .toList());
+        shot.tracks().forEach(track -> prompts.add(PromptTrack.of(track, keys)));
         List<Found> found = new ArrayList<>();
         while (true) {
             prompts.removeIf(prompt -> prompt.left() < LEAST_LEFT);
@@ -77,7 +77,7 @@ final class ShotTracker {
             prompts.sort(Comparator.comparingDouble(PromptTrack::weight).reversed());
             PromptTrack prompt = prompts.get(0);
             List<TrackedObject> others = found.stream().map(Found::object).toList();
-            Optional<SeedChoice.Seed> seed = seed(prompt, prompts, others);
+            Optional<SeedChoice.Seed> seed = seed(prompt, others);
             if (seed.isEmpty()) {
                 prompts.remove(0);
                 continue;
@@ -90,11 +90,11 @@ final class ShotTracker {
             }
             // The two directions share no frame, so neither sees what the other one does.
             Concurrently.run(
-                    () -> follow(object, keys.tailSet(first.frame(), false), prompts),
-                    () -> follow(object, keys.headSet(first.frame(), false).descendingSet(), prompts));
+                    () -> follow(object, keys.tailSet(first.frame(), false)),
+                    () -> follow(object, keys.headSet(first.frame(), false).descendingSet()));
             if (!object.isPartOf(others)
                     && hasObjectness(frame -> object.at(frame).map(SamMask::mask))) {
-                found.add(new Found(object, score(object, prompts)));
+                found.add(new Found(object, score(object)));
             }
             prompts.replaceAll(one -> one.without(object));
             // A prompt that is nearly as it was would give the same object again.
@@ -103,18 +103,18 @@ final class ShotTracker {
             }
             if (others.isEmpty()) {
                 // The best object has had a close look. The others share the encoder's work.
-                keys.forEach(frame -> crops.share(
-                        frame, masks(prompts, frame).stream().map(Rle::box).toList()));
+                keys.forEach(frame ->
+                        crops.share(frame, masks(frame).stream().map(Rle::box).toList()));
             }
         }
     }
 
-    private Optional<SeedChoice.Seed> seed(PromptTrack prompt, List<PromptTrack> prompts, List<TrackedObject> others) {
+    private Optional<SeedChoice.Seed> seed(PromptTrack prompt, List<TrackedObject> others) {
         if (!hasObjectness(prompt::at)) {
             return Optional.empty();
         }
         return new SeedChoice(segmenter, crops)
-                .process(prompt, frame -> Rle.union(masks(prompts, frame)), others)
+                .process(prompt, frame -> Rle.union(masks(frame)), others)
                 .filter(seed -> seed.support() >= LEAST_SUPPORT);
     }
 
@@ -122,7 +122,7 @@ final class ShotTracker {
         return shot.objectness(masks).orElse(1) >= LEAST_OBJECTNESS;
     }
 
-    private static List<Rle> masks(List<PromptTrack> prompts, int frame) {
+    private List<Rle> masks(int frame) {
         return prompts.stream().flatMap(prompt -> prompt.at(frame).stream()).toList();
     }
 
@@ -130,10 +130,10 @@ final class ShotTracker {
         return new ObjectFollower(segmenter, crops, object.seed());
     }
 
-    private void follow(TrackedObject object, Set<Integer> frames, List<PromptTrack> prompts) {
+    private void follow(TrackedObject object, Set<Integer> frames) {
         ObjectFollower follower = follower(object);
         for (int frame : frames) {
-            if (!follower.isLostFor(PATIENCE) || !masks(prompts, frame).isEmpty()) {
+            if (!follower.isLostFor(PATIENCE) || !masks(frame).isEmpty()) {
                 object.add(follower.next(frame, object.prompt().at(frame).map(Rle::box)));
             }
         }
@@ -145,10 +145,7 @@ final class ShotTracker {
      * @param around masks at one or both sides that show it
      */
     void segmentBetween(TrackedObject object, int frame, List<SamMask> around) {
-        Box expected = around.stream()
-                .map(predicted -> predicted.mask().box())
-                .reduce(Box::with)
-                .orElseThrow();
+        Box expected = Rle.union(around.stream().map(SamMask::mask).toList()).box();
         object.add(follower(object).in(crops.of(frame, expected), around));
     }
 
@@ -156,17 +153,17 @@ final class ShotTracker {
      * SAM tracks a tree as well as a dog. So an object scores as the prompts that it covers do, however long it is seen, and by the IoU that SAM
      * predicts.
      */
-    private static double score(TrackedObject object, List<PromptTrack> prompts) {
+    private double score(TrackedObject object) {
         double scores = 0;
         double frames = 0;
         for (SamMask predicted : object.seen()) {
+            Rle own = predicted.mask();
             double covered = 0;
             double sum = 0;
             for (PromptTrack prompt : prompts) {
                 TrackMask mask = prompt.masks().get(predicted.frame());
                 if (mask != null) {
-                    double share = Rle.intersection(mask.mask(), predicted.mask())
-                            / (double) predicted.mask().area();
+                    double share = Rle.intersection(mask.mask(), own) / (double) own.area();
                     covered += share;
                     sum += share * mask.score();
                 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,8 +34,8 @@ final class Span {
 
     private final int first;
     private final int last;
-    private final List<Correspondence> forward = new ArrayList<>();
-    private final List<Correspondence> backward = new ArrayList<>();
+
+    /** By the frames that they lead from and to. */
     private final Map<List<Integer>, Correspondence> flows = new HashMap<>();
 
     /** @param images of the shot */
@@ -44,8 +45,8 @@ final class Span {
         for (int t = first; t < last; t++) {
             FlowField there = flow.estimate(images.get(t), images.get(t + 1));
             FlowField back = flow.estimate(images.get(t + 1), images.get(t));
-            forward.add(Correspondence.of(there, back, FLOW_NOISE));
-            backward.add(Correspondence.of(back, there, FLOW_NOISE));
+            flows.put(List.of(t, t + 1), Correspondence.of(there, back, FLOW_NOISE));
+            flows.put(List.of(t + 1, t), Correspondence.of(back, there, FLOW_NOISE));
         }
     }
 
@@ -104,15 +105,12 @@ final class Span {
                 .filter(SamMask::isSeen)
                 .distinct()
                 .toList();
-        boolean agreeing = !masks.containsKey(frame)
-                && nearest.stream()
-                        .anyMatch(predicted -> object.prompt()
-                                .whole(predicted.frame())
-                                .filter(mask -> mask.iou(predicted.mask()) >= AGREEING)
-                                .isPresent());
-        return new MaskVote.Claim(
-                nearest.stream().map(predicted -> warp(predicted, frame)).toList(),
-                agreeing ? object.prompt().whole(frame) : Optional.empty());
+        PromptTrack prompt = object.prompt();
+        Predicate<SamMask> agrees =
+                one -> prompt.whole(one.frame()).map(one.mask()::iou).orElse(0.0) >= AGREEING;
+        boolean agreeing = !masks.containsKey(frame) && nearest.stream().anyMatch(agrees);
+        List<WarpedMask> warped = nearest.stream().map(one -> warp(one, frame)).toList();
+        return new MaskVote.Claim(warped, agreeing ? prompt.whole(frame) : Optional.empty());
     }
 
     private WarpedMask warp(SamMask predicted, int frame) {
@@ -124,12 +122,12 @@ final class Span {
         if (from == to) {
             return Correspondence.staying();
         }
-        int next = from + Integer.signum(to - from);
-        Correspondence step = next > from ? forward.get(from - first) : backward.get(next - first);
-        if (next == to) {
-            return step;
+        Correspondence known = flows.get(List.of(from, to));
+        if (known == null) {
+            int next = from + Integer.signum(to - from);
+            known = correspondence(from, next).then(correspondence(next, to));
+            flows.put(List.of(from, to), known);
         }
-        Correspondence rest = correspondence(next, to);
-        return flows.computeIfAbsent(List.of(from, to), key -> step.then(rest));
+        return known;
     }
 }

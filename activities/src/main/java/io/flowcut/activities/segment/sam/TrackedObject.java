@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.DoubleStream;
 
 /**
  * An object that SAM follows through a shot. Thread-safe.
@@ -34,11 +35,8 @@ record TrackedObject(PromptTrack prompt, SamMask seed, NavigableMap<Integer, Sam
 
     /** Whether others have most of it, as a man has his arm. */
     boolean isPartOf(List<TrackedObject> others) {
-        return seen().stream()
-                        .mapToDouble(predicted -> taken(predicted, others))
-                        .average()
-                        .orElse(0)
-                > 0.5;
+        DoubleStream shares = seen().stream().mapToDouble(predicted -> taken(predicted, others));
+        return shares.average().orElse(0) > 0.5;
     }
 
     /** The share that objects have of a mask, which is not empty. */

@@ -48,11 +48,12 @@ class DenseCrfTest {
                 .process(image, List.of(mask))
                 .get(0);
 
+        byte[] labels = labels(refined).pixels();
         int different = 0;
         double worst = 0;
         double sum = 0;
         for (int i = 0; i < probability.length; i++) {
-            different += refined.labels().pixels()[i] ^ expected.pixels()[i];
+            different += labels[i] ^ expected.pixels()[i];
             double difference = Math.abs(refined.probability()[i] - probability[i]);
             worst = Math.max(worst, difference);
             sum += difference;
@@ -125,12 +126,14 @@ class DenseCrfTest {
                 .process(image, masks)
                 .get(0);
         // It ends when next to no label changes.
+        byte[] nearLabels = labels(near).pixels();
+        byte[] allLabels = labels(everywhere).pixels();
         int other = 0;
         for (int i = 0; i < given.length; i++) {
-            other += near.labels().pixels()[i] ^ everywhere.labels().pixels()[i];
+            other += nearLabels[i] ^ allLabels[i];
         }
         assertThat(other).isLessThan(given.length / 1000);
-        assertThat(everywhere.labels().area()).isEqualTo(60 * 60);
+        assertThat(labels(everywhere).area()).isEqualTo(60 * 60);
         assertThat(near.probability()[width * height - 1]).isZero();
         assertThat(everywhere.probability()[width * height - 1]).isPositive();
     }
@@ -181,9 +184,9 @@ class DenseCrfTest {
         List<RefinedMask> refined = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY)
                 .process(image, List.of(empty, new BinaryMask(64, 64, all)));
 
-        assertThat(refined.get(0).labels().area()).isZero();
+        assertThat(labels(refined.get(0)).area()).isZero();
         assertThat(refined.get(0).agreement()).isEqualTo(1);
-        assertThat(refined.get(1).labels().pixels()).isEqualTo(all);
+        assertThat(labels(refined.get(1)).pixels()).isEqualTo(all);
         assertThat(refined.get(1).agreement()).isEqualTo(1);
     }
 
@@ -205,7 +208,7 @@ class DenseCrfTest {
                 .process(new RgbImage(width, 60, pixels), List.of(new BinaryMask(width, 60, given)))
                 .get(0);
 
-        assertThat(refined.labels().pixels()).isEqualTo(truth);
+        assertThat(labels(refined).pixels()).isEqualTo(truth);
         assertThat(refined.agreement()).isBetween(0.6, 0.8);
     }
 
@@ -223,7 +226,7 @@ class DenseCrfTest {
                 .process(new RgbImage(90, 70, pixels), List.of(new BinaryMask(90, 70, given)))
                 .get(0);
 
-        assertThat(refined.labels().pixels()[35 * 90 + 20]).isEqualTo((byte) 1);
+        assertThat(labels(refined).pixels()[35 * 90 + 20]).isEqualTo((byte) 1);
         assertThat(refined.probability()).doesNotContain(Float.NaN);
     }
 
@@ -249,6 +252,11 @@ class DenseCrfTest {
         for (int i = 0; i < values.length; i++) {
             assertThat((double) values[i]).isCloseTo(Math.tanh(expected[i] / 2.0), within(1e-6));
         }
+    }
+
+    /** The labels of all pixels, in one row. */
+    private static BinaryMask labels(RefinedMask mask) {
+        return BinaryMask.likely(mask.probability(), mask.probability().length, 1);
     }
 
     /** Smooth colours with noise and a few edges. */

@@ -146,27 +146,18 @@ class PermutohedralLatticeTest {
         PermutohedralLattice lattice = new PermutohedralLattice(limits(5), deviations(5, 4));
         int[] first = features(new Random(1), 5, 900);
         lattice.build(points(first, 900), 900);
-        int end = lattice.slotCount();
-        int[] slots = Arrays.copyOf(lattice.slots(), 900 * lattice.places());
-        float[] values = values(end);
-        lattice.blur(values, LatticeKernel.of(1));
+        int[] slots = lattice.slots(900);
+        float[] input = new float[900];
+        for (int i = 0; i < input.length; i++) {
+            input[i] = i;
+        }
+        float[] values = filter(lattice, input, 1);
 
         lattice.build(points(features(new Random(2), 5, 2500), 2500), 2500);
         lattice.build(points(first, 900), 900);
 
-        assertThat(lattice.slotCount()).isEqualTo(end);
-        assertThat(Arrays.copyOf(lattice.slots(), 900 * lattice.places())).isEqualTo(slots);
-        float[] again = values(end);
-        lattice.blur(again, LatticeKernel.of(1));
-        assertThat(again).isEqualTo(values);
-    }
-
-    private static float[] values(int slots) {
-        float[] values = new float[slots];
-        for (int i = 2; i < slots; i++) {
-            values[i] = i;
-        }
-        return values;
+        assertThat(lattice.slots(900)).isEqualTo(slots);
+        assertThat(filter(lattice, input, 1)).isEqualTo(values);
     }
 
     @Test
@@ -181,17 +172,15 @@ class PermutohedralLatticeTest {
         PermutohedralLattice lattice = new PermutohedralLattice(limits(dimension), deviations(dimension, extent));
         int points = input.length / channels;
         lattice.build(points(features, points), points);
+        return filter(lattice, input, channels);
+    }
+
+    private static float[] filter(PermutohedralLattice lattice, float[] input, int channels) {
         float[] output = new float[input.length];
-        float[] values = new float[lattice.slotCount() * channels];
-        LatticeKernel kernel = LatticeKernel.of(channels);
-        int places = lattice.places();
-        for (int place = 0; place < places; place += PermutohedralLattice.GROUP) {
-            kernel.splat(lattice.slots(), lattice.weights(), place, places, points, input, values);
-        }
-        lattice.blur(values, kernel);
-        for (int place = 0; place < places; place += PermutohedralLattice.GROUP) {
-            kernel.slice(lattice.slots(), lattice.weights(), place, places, points, values, output);
-        }
+        lattice.use(channels);
+        lattice.splat(0, input.length / channels, input);
+        lattice.blur();
+        lattice.slice(0, input.length / channels, output);
         return output;
     }
 

@@ -16,7 +16,7 @@ class ProposalVoteTest {
     private static final Rle PERSON = rectangle(40, 10, 60, 70);
 
     private static ProposalVote vote(Rle foreground) {
-        return new ProposalVote(foreground, foreground.decode());
+        return new ProposalVote(foreground, foreground);
     }
 
     private static Rle winner(ProposalVote vote) {

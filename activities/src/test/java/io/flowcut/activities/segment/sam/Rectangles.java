@@ -24,6 +24,6 @@ final class Rectangles {
     }
 
     static SamMask drawn(int frame, Rle mask) {
-        return new SamMask(new Crop(frame, new Box(0, 0, SIDE, SIDE)), proposal(mask, 1), SIDE, SIDE);
+        return SamMask.of(new Crop(frame, new Box(0, 0, SIDE, SIDE)), proposal(mask, 1), SIDE, SIDE);
     }
 }

@@ -89,7 +89,7 @@ public final class SamSizes {
         RgbImage image = new RgbImage(crop.width(), crop.height(), crop.cut(frame.pixels(), frame.width(), 3));
         Rle expected = Rle.encode(truth.cut(crop)).resized(side / 4, side / 4);
         ImageEmbedding seen = sam.see(IMAGES.of(List.of(image), side, side));
-        ProposalVote vote = new ProposalVote(expected, expected.decode());
+        ProposalVote vote = new ProposalVote(expected, expected);
         MaskPrompts.of(expected.decode()).forEach(one -> vote.add(sam.propose(seen, one.prompt()), one.votes()));
         float[] logits = vote.winner().orElseThrow().logits();
         return expected.iou(Rle.encode(
