@@ -1,10 +1,11 @@
 package io.flowcut.activities.flow;
 
+import io.flowcut.activities.image.PlaneFilter;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.IntPredicate;
 import org.bytedeco.javacpp.DoublePointer;
-import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.opencv.global.opencv_calib3d;
-import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.opencv_core.Mat;
 
 /**
@@ -29,11 +30,7 @@ public final class CameraMotion {
 
     private CameraMotion() {}
 
-    /**
-     * A projective map of the plane.
-     *
-     * @param values the 3x3 matrix, row by row
-     */
+    /** A projective map of the plane, by its 3x3 matrix, row by row. */
     public record Homography(double[] values) {
         /** The map that leaves everything where it is. */
         public static final Homography IDENTITY = new Homography(new double[] {1, 0, 0, 0, 1, 0, 0, 0, 1});
@@ -53,22 +50,12 @@ public final class CameraMotion {
 
         /** Where a point goes, horizontally. */
         public double x(double x, double y) {
-            return x(x, y, scale(x, y));
+            return (values[0] * x + values[1] * y + values[2]) * scale(x, y);
         }
 
         /** Where a point goes, vertically. */
         public double y(double x, double y) {
-            return y(x, y, scale(x, y));
-        }
-
-        /** Where a point goes, horizontally, given its {@link #scale}. */
-        public double x(double x, double y, double scale) {
-            return (values[0] * x + values[1] * y + values[2]) * scale;
-        }
-
-        /** Where a point goes, vertically, given its {@link #scale}. */
-        public double y(double x, double y, double scale) {
-            return (values[3] * x + values[4] * y + values[5]) * scale;
+            return (values[3] * x + values[4] * y + values[5]) * scale(x, y);
         }
 
         /** What is left of a flow without this motion: x and y of each vector. */
@@ -76,16 +63,15 @@ public final class CameraMotion {
             float[] residual = new float[flow.vectors().length];
             for (int y = 0, i = 0; y < flow.height(); y++) {
                 for (int x = 0; x < flow.width(); x++, i += 2) {
-                    double scale = scale(x, y);
-                    residual[i] = (float) (x + flow.vectors()[i] - x(x, y, scale));
-                    residual[i + 1] = (float) (y + flow.vectors()[i + 1] - y(x, y, scale));
+                    residual[i] = (float) (x + flow.vectors()[i] - x(x, y));
+                    residual[i + 1] = (float) (y + flow.vectors()[i + 1] - y(x, y));
                 }
             }
             return residual;
         }
 
-        /** One over the homogeneous coordinate of a point; both of its coordinates need it. */
-        public double scale(double x, double y) {
+        /** One over the homogeneous coordinate of a point. */
+        private double scale(double x, double y) {
             double depth = values[6] * x + values[7] * y + values[8];
             return 1 / (Math.abs(depth) < 1e-12 ? 1e-12 : depth);
         }
@@ -93,18 +79,18 @@ public final class CameraMotion {
 
     /** The camera's motion in a field; the identity where there is too little to tell. */
     public static Homography of(FlowField flow) {
-        return of(flow, (x, y) -> true);
+        return of(flow, pixel -> true);
     }
 
-    /** Which vectors of a field count. */
-    public interface Trust {
-        boolean at(int x, int y);
-    }
-
-    /** The camera's motion by the vectors that are trusted; the identity where there are too few. */
-    public static Homography of(FlowField flow, Trust trust) {
-        float[] from = grid(flow, trust);
-        float[] to = targets(flow, from);
+    /** The camera's motion by the vectors whose indices are trusted; the identity where there are too few. */
+    public static Homography of(FlowField flow, IntPredicate trusted) {
+        float[] from = grid(flow, trusted);
+        float[] to = new float[from.length];
+        for (int i = 0; i < from.length; i += 2) {
+            int pixel = ((int) from[i + 1]) * flow.width() + (int) from[i];
+            to[i] = from[i] + flow.vectors()[2 * pixel];
+            to[i + 1] = from[i + 1] + flow.vectors()[2 * pixel + 1];
+        }
         double tolerance = Math.max(flow.width(), flow.height()) / REFERENCE_WIDTH;
         if (from.length / 2 < 4) {
             return Homography.IDENTITY;
@@ -114,45 +100,31 @@ public final class CameraMotion {
         for (int round = 0; round < ROUNDS; round++) {
             double[] errors = errors(camera, from, to);
             double limit = Math.max(0.5 * tolerance, 2.5 * Median.of(errors));
-            boolean[] inlier = new boolean[errors.length];
-            int inliers = 0;
+            BitSet inliers = new BitSet();
             for (int i = 0; i < errors.length; i++) {
-                inlier[i] = errors[i] < limit;
-                inliers += inlier[i] ? 1 : 0;
+                inliers.set(i, errors[i] < limit);
             }
-            if (inliers < FEWEST_INLIERS) {
+            if (inliers.cardinality() < FEWEST_INLIERS) {
                 break;
             }
-            camera = fit.process(camera, inlier).orElse(camera);
+            camera = fit.process(camera, inliers).orElse(camera);
         }
         return camera;
     }
 
-    private static float[] grid(FlowField flow, Trust trust) {
+    private static float[] grid(FlowField flow, IntPredicate trusted) {
         int step = Math.max(SMALLEST_STEP, Math.max(flow.width(), flow.height()) / GRID);
         float[] points = new float[2 * (flow.width() / step + 1) * (flow.height() / step + 1)];
         int out = 0;
         for (int y = step / 2; y < flow.height(); y += step) {
             for (int x = step / 2; x < flow.width(); x += step) {
-                if (trust.at(x, y)) {
+                if (trusted.test(y * flow.width() + x)) {
                     points[out++] = x;
                     points[out++] = y;
                 }
             }
         }
         return Arrays.copyOf(points, out);
-    }
-
-    private static float[] targets(FlowField flow, float[] from) {
-        float[] to = new float[from.length];
-        for (int i = 0; i < from.length; i += 2) {
-            int x = (int) from[i];
-            int y = (int) from[i + 1];
-            int pixel = 2 * (y * flow.width() + x);
-            to[i] = from[i] + flow.vectors()[pixel];
-            to[i + 1] = from[i + 1] + flow.vectors()[pixel + 1];
-        }
-        return to;
     }
 
     private static Homography ransac(float[] from, float[] to, double tolerance) {
@@ -177,9 +149,7 @@ public final class CameraMotion {
         for (int i = 0; i < some.length; i += 2) {
             System.arraycopy(values, 2 * (i * all / some.length), some, i, 2);
         }
-        Mat mat = new Mat(some.length / 2, 1, opencv_core.CV_32FC2);
-        new FloatPointer(mat.data()).put(some);
-        return mat;
+        return PlaneFilter.mat(some, 1, some.length / 2, 2);
     }
 
     private static double[] errors(Homography camera, float[] from, float[] to) {

@@ -5,7 +5,6 @@ import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.CameraMotion.Homography;
-import io.flowcut.workflows.error.FlowCutException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -24,14 +23,12 @@ import java.util.OptionalInt;
  *
  * @param flow flow of the chunk; closed with this
  */
-public record CoarseFlow(Records flow, FramePairing pairing) implements FrameStep<CoarseFlow.Input> {
+public record CoarseFlow(Records flow, FramePairing pairing) implements FrameStep<FlowPair> {
     private static final int VERSION = 3;
     /** Cells of the grid on its longer side: an eighth of 854. */
     public static final int CELLS = 107;
 
     private static final int PER_PIXEL = 4;
-
-    public record Input(int frame, byte[] flow) {}
 
     /** The flow of a frame to both sides, and the camera's motion to the next frame. */
     public record Motion(FlowPair flow, Homography camera) {}
@@ -42,29 +39,23 @@ public record CoarseFlow(Records flow, FramePairing pairing) implements FrameSte
     }
 
     @Override
-    public Input read(int frame) {
-        return new Input(frame, flow.next());
+    public FlowPair read(int frame) {
+        FlowPair full = FlowCodec.decode(flow.next());
+        full.forward().ifPresent(field -> toOneStep(field, frame, pairing.next(frame)));
+        full.backward().ifPresent(field -> toOneStep(field, frame, pairing.previous(frame)));
+        return full;
     }
 
     @Override
-    public List<byte[]> compute(List<Input> inputs) {
-        return inputs.stream().map(this::reduce).toList();
+    public List<byte[]> compute(List<FlowPair> inputs) {
+        return inputs.stream().map(CoarseFlow::encode).toList();
     }
 
-    private byte[] reduce(Input input) {
-        FlowPair full = FlowCodec.decode(input.flow());
-        return encode(new FlowPair(
-                full.forward().map(field -> step(field, input.frame(), pairing.next(input.frame()))),
-                full.backward().map(field -> step(field, input.frame(), pairing.previous(input.frame())))));
-    }
-
-    private static FlowField step(FlowField field, int frame, OptionalInt target) {
-        int steps = Math.max(1, Math.abs(target.orElse(frame) - frame));
-        float[] vectors = field.vectors();
-        for (int i = 0; steps > 1 && i < vectors.length; i++) {
-            vectors[i] /= steps;
+    private static void toOneStep(FlowField field, int frame, OptionalInt target) {
+        int steps = Math.abs(target.orElse(frame) - frame);
+        for (int i = 0; steps > 1 && i < field.vectors().length; i++) {
+            field.vectors()[i] /= steps;
         }
-        return field;
     }
 
     /** The record of a frame with this flow to the next frame and to the one before. */
@@ -130,11 +121,7 @@ public record CoarseFlow(Records flow, FramePairing pairing) implements FrameSte
         return count == 0 ? 0 : sum / count;
     }
 
-    /**
-     * Reads a record. Fields have the size of the grid, and lengths are in its cells.
-     *
-     * @throws FlowCutException of type Storage when it is none
-     */
+    /** Reads a record, as {@link Deflated#decode} does. Fields have the size of the grid, and lengths are in its cells. */
     public static Motion decode(byte[] record) {
         return Deflated.decode("coarse flow", record, in -> {
             int width = in.readInt();

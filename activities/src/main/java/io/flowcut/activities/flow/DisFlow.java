@@ -11,7 +11,6 @@ import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
-import org.bytedeco.opencv.opencv_core.Size;
 import org.bytedeco.opencv.opencv_video.DISOpticalFlow;
 
 /**
@@ -87,16 +86,13 @@ public final class DisFlow implements FlowEstimator {
     }
 
     private static Mat grey(RgbImage image, FrameSize size) {
-        try (Mat colour = PlaneFilter.mat(image.pixels(), image.width(), image.height(), 3);
-                Mat full = new Mat();
-                Mat reduced = new Mat();
-                Size target = new Size(size.width(), size.height())) {
-            opencv_imgproc.cvtColor(colour, full, opencv_imgproc.COLOR_RGB2GRAY);
-            opencv_imgproc.resize(full, reduced, target, 0, 0, opencv_imgproc.INTER_AREA);
+        try (Mat grey = PlaneFilter.mat(image.pixels(), image.width(), image.height(), 3)) {
+            opencv_imgproc.cvtColor(grey, grey, opencv_imgproc.COLOR_RGB2GRAY);
+            PlaneFilter.resize(grey, size.width(), size.height(), opencv_imgproc.INTER_AREA);
             int right = Math.max(0, SMALLEST_SIDE - size.width());
             int below = Math.max(0, SMALLEST_SIDE - size.height());
             Mat framed = new Mat();
-            opencv_core.copyMakeBorder(reduced, framed, 0, below, 0, right, opencv_core.BORDER_REPLICATE);
+            opencv_core.copyMakeBorder(grey, framed, 0, below, 0, right, opencv_core.BORDER_REPLICATE);
             return framed;
         }
     }
@@ -105,9 +101,8 @@ public final class DisFlow implements FlowEstimator {
     private static FlowField field(Mat flow, int width, int height) {
         float[] vectors = new float[2 * width * height];
         FloatPointer data = new FloatPointer(flow.data());
-        long stride = flow.step1();
         for (int row = 0; row < height; row++) {
-            data.position(row * stride).get(vectors, row * 2 * width, 2 * width);
+            data.position(row * flow.step1()).get(vectors, row * 2 * width, 2 * width);
         }
         return new FlowField(width, height, vectors);
     }

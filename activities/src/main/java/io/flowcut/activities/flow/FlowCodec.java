@@ -6,6 +6,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The flow of a frame as bytes, all little endian:
@@ -64,20 +65,14 @@ public final class FlowCodec {
         int fields = buffer.getInt();
         int width = buffer.getInt();
         int height = buffer.getInt();
-        if (fields < 0
-                || fields > (FORWARD | BACKWARD)
-                || (fields > 0 && (width < 1 || height < 1))
-                || buffer.remaining() != 4.0 * Integer.bitCount(fields) * width * height) {
+        boolean known = fields == 0 || (fields > 0 && fields <= (FORWARD | BACKWARD) && width >= 1 && height >= 1);
+        if (!known || buffer.remaining() != 4.0 * Integer.bitCount(fields) * width * height) {
             throw damaged(bytes.length + " bytes do not fit " + width + "x" + height);
         }
-        Optional<FlowField> forward = read(buffer, fields & FORWARD, width, height);
-        return new FlowPair(forward, read(buffer, fields & BACKWARD, width, height));
-    }
-
-    private static Optional<FlowField> read(ByteBuffer buffer, int present, int width, int height) {
-        return present == 0
-                ? Optional.empty()
-                : Optional.of(new FlowField(width, height, HalfFloat.read(buffer, 2 * width * height)));
+        Supplier<Optional<FlowField>> next =
+                () -> Optional.of(new FlowField(width, height, HalfFloat.read(buffer, 2 * width * height)));
+        Optional<FlowField> forward = (fields & FORWARD) == 0 ? Optional.empty() : next.get();
+        return new FlowPair(forward, (fields & BACKWARD) == 0 ? Optional.empty() : next.get());
     }
 
     private static FlowCutException damaged(String cause) {

@@ -57,9 +57,7 @@ public final class FlowColourWheel {
         float longest = 0;
         for (int i = 0; i < vectors.length; i += 2) {
             float square = vectors[i] * vectors[i] + vectors[i + 1] * vectors[i + 1];
-            if (square > longest && square < Float.POSITIVE_INFINITY) {
-                longest = square;
-            }
+            longest = Float.isFinite(square) ? Math.max(longest, square) : longest;
         }
         return (float) Math.sqrt(longest);
     }

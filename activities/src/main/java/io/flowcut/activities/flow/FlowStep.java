@@ -39,10 +39,7 @@ public final class FlowStep implements FrameStep<FlowStep.Pairs> {
     /** The pairs of one frame whose flow is wanted. */
     public record Pairs(Optional<ImagePair> forward, Optional<ImagePair> backward) {}
 
-    /**
-     * @param source closed with this
-     * @param estimator makes estimators, which are used by one thread at a time and closed with this
-     */
+    /** The source and the estimators, each of which is used by one thread at a time, are closed with this. */
     public FlowStep(
             VideoInfo video,
             FrameRange chunk,

@@ -1,6 +1,8 @@
 package io.flowcut.activities.flow;
 
 import io.flowcut.activities.flow.CameraMotion.Homography;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Optional;
 
 /**
@@ -24,10 +26,7 @@ final class HomographyFit {
 
     private final Homography toPixels;
 
-    /**
-     * @param from x and y of each point
-     * @param to where it went
-     */
+    /** The points have gone {@code from} one x and y {@code to} another. */
     HomographyFit(float[] from, float[] to, int width, int height) {
         this.from = from;
         this.to = to;
@@ -38,13 +37,8 @@ final class HomographyFit {
         toPixels = new Homography(new double[] {unit, 0, x, 0, unit, y, 0, 0, 1});
     }
 
-    /**
-     * Improves a homography.
-     *
-     * @param counts which of the points count
-     * @return nothing where they do not tell all of its numbers
-     */
-    Optional<Homography> process(Homography start, boolean[] counts) {
+    /** Improves a homography by the points that count; empty where they do not tell all of its numbers. */
+    Optional<Homography> process(Homography start, BitSet counts) {
         Homography found = start;
         for (int step = 0; step < STEPS; step++) {
             double[][] equations = equations(toUnits.after(found), counts);
@@ -52,19 +46,16 @@ final class HomographyFit {
                 return Optional.empty();
             }
             double[] small = new double[UNKNOWNS + 1];
-            for (int i = 0; i < UNKNOWNS; i++) {
-                small[i] = equations[i][UNKNOWNS];
-            }
+            Arrays.setAll(small, i -> i < UNKNOWNS ? equations[i][UNKNOWNS] : 1);
             small[0] += 1;
             small[4] += 1;
-            small[8] = 1;
             found = toPixels.after(new Homography(small)).after(toUnits).after(found);
         }
         return Optional.of(found);
     }
 
     /** The normal equations for a, b, c, d, e, f, g and h, with their right side in the last column. */
-    private double[][] equations(Homography map, boolean[] counts) {
+    private double[][] equations(Homography map, BitSet counts) {
         double n = 0;
         double x1 = 0;
         double y1 = 0;
@@ -79,15 +70,11 @@ final class HomographyFit {
         double gh = 0;
         double hh = 0;
         double[] right = new double[UNKNOWNS];
-        for (int i = 0; i < counts.length; i++) {
-            if (!counts[i]) {
-                continue;
-            }
-            double scale = map.scale(from[2 * i], from[2 * i + 1]);
-            double x = map.x(from[2 * i], from[2 * i + 1], scale);
-            double y = map.y(from[2 * i], from[2 * i + 1], scale);
-            double offX = toUnits.x(to[2 * i], to[2 * i + 1], 1) - x;
-            double offY = toUnits.y(to[2 * i], to[2 * i + 1], 1) - y;
+        for (int i = counts.nextSetBit(0); i >= 0; i = counts.nextSetBit(i + 1)) {
+            double x = map.x(from[2 * i], from[2 * i + 1]);
+            double y = map.y(from[2 * i], from[2 * i + 1]);
+            double offX = toUnits.x(to[2 * i], to[2 * i + 1]) - x;
+            double offY = toUnits.y(to[2 * i], to[2 * i + 1]) - y;
             double xx = x * x;
             double yy = y * y;
             n++;

@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
 public final class PairFrames<F> {
     private final IntFunction<F> source;
     private final TreeMap<Integer, Integer> lastUse = new TreeMap<>();
-    private final TreeMap<Integer, F> decoded = new TreeMap<>();
+    final TreeMap<Integer, F> decoded = new TreeMap<>();
 
     /** Frames of {@code range} and the ends of their pairs, which {@code source} decodes. */
     public PairFrames(IntFunction<F> source, FramePairing pairing, FrameRange range) {
@@ -37,9 +37,5 @@ public final class PairFrames<F> {
     public void done(int frame) {
         lastUse.values().removeIf(last -> last <= frame);
         decoded.keySet().retainAll(lastUse.keySet());
-    }
-
-    int held() {
-        return decoded.size();
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.image;
 
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.error.ErrorType;
@@ -11,17 +12,14 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
 import javax.imageio.stream.MemoryCacheImageInputStream;
-import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgcodecs;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
-import org.bytedeco.opencv.opencv_core.Size;
 
 /**
  * Decodes images by OpenCV into 8-bit red, green, blue: grey is repeated, palettes and CMYK are converted, more bits reduced
@@ -32,83 +30,49 @@ public final class ImageDecoder {
     private static final int ALL_LEVELS = opencv_imgcodecs.IMREAD_ANYDEPTH | opencv_imgcodecs.IMREAD_ANYCOLOR;
     private static final int AS_STORED = opencv_imgcodecs.IMREAD_IGNORE_ORIENTATION;
 
-    /** Rows of a JPEG image that may be missing: the last blocks, whose colours are blended with the row above. */
-    private static final int LAST_ROWS = 18;
-
-    /** Part of the rows of a large image that may be missing. */
-    private static final double LAST_PART = 1 / 16.0;
-
     /** @throws FlowCutException of type NativeLibrary when OpenCV does not load on this machine */
     public ImageDecoder() {
         NativeLibraries.load();
     }
 
-    /**
-     * What an image is like.
-     *
-     * @param stored size without its orientation
-     * @param orientation how viewers show it
-     * @param usual whether it is JPEG or PNG
-     */
+    /** The size of an image without its orientation, how viewers show it, and whether it is of a usual format: JPEG or PNG. */
     public record Seen(FrameSize stored, Orientation orientation, boolean usual) {}
 
     /**
      * Looks at an image: of JPEG and PNG at the structure alone, which takes no time.
      *
      * @param file name for messages
-     * @param content the whole file
      * @param levels learns the levels of an image with more than 8 bits, unless it knows that they need no spreading
      * @throws FlowCutException of type BadInput when the image is damaged
      */
     public Seen look(String file, byte[] content, LevelRange levels) {
-        Optional<ImageHeader> header = ImageHeader.of(file, content);
-        if (header.isPresent() && header.get().complete() && !(header.get().deep() && levels.isWanted())) {
-            return new Seen(header.get().size(), header.get().orientation(), /* usual= */ true);
+        ImageHeader header = ImageHeader.of(file, content).orElse(null);
+        if (header != null && !header.complete() && ImageHeader.isJpeg(content)) {
+            JpegRows.requireMost(file, content, header.size().height());
         }
-        if (header.isPresent() && !header.get().complete()) {
-            checkWhole(file, content, header.get().size());
-        }
-        try (Mat image = read(file, content, ALL_LEVELS)) {
-            levels.add(image);
-            FrameSize size = new FrameSize(image.cols(), image.rows());
-            return header.map(known -> new Seen(known.size(), known.orientation(), /* usual= */ true))
-                    .orElse(new Seen(size, Orientation.AS_STORED, /* usual= */ false));
-        }
-    }
-
-    private static void checkWhole(String file, byte[] content, FrameSize size) {
-        if (!ImageHeader.isJpeg(content)) {
-            return;
-        }
-        try {
-            int rows = JpegRows.count(file, content, size.height());
-            if (size.height() - rows > Math.max(LAST_ROWS, LAST_PART * size.height())) {
-                throw FlowCutException.badInput(
-                        file, "the image is truncated, only " + rows + " of its " + size.height() + " rows are there");
+        if (header == null || !header.complete() || (header.deep() && levels.isWanted())) {
+            try (Mat image = read(file, content, ALL_LEVELS)) {
+                levels.add(image);
+                if (header == null) {
+                    return new Seen(
+                            new FrameSize(image.cols(), image.rows()), Orientation.AS_STORED, /* usual= */ false);
+                }
             }
-        } catch (IOException | IndexOutOfBoundsException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the image is truncated", e);
         }
+        return new Seen(header.size(), header.orientation(), /* usual= */ true);
     }
 
     /**
-     * Decodes an image.
+     * Decodes an image as all of its video are read.
      *
      * @param file name for messages
-     * @param content the whole file
-     * @param reading how the images of this video are read
      * @param longest an image with a longer side is reduced to that
      * @throws FlowCutException of type BadInput when the image is damaged
      */
     public RgbImage decode(String file, byte[] content, ImageReading reading, int longest) {
-        int orientation = reading.upright() ? 0 : AS_STORED;
-        if (!reading.spreads()) {
-            try (Mat image = read(file, content, COLOUR | orientation)) {
-                return reduced(image, longest);
-            }
-        }
-        try (Mat image = read(file, content, ALL_LEVELS | orientation)) {
-            return spread(image, reading, longest);
+        int flags = (reading.spreads() ? ALL_LEVELS : COLOUR) | (reading.upright() ? 0 : AS_STORED);
+        try (Mat image = read(file, content, flags)) {
+            return reduced(reading.spreads() ? spread(image, reading) : image, longest);
         }
     }
 
@@ -122,16 +86,15 @@ public final class ImageDecoder {
     /** Like {@link #decode(String, byte[], ImageReading, int)} for one band of a page, or three. */
     public RgbImage decode(Raster page, int[] bands, ImageReading reading, int longest) {
         try (Mat image = mat(page, bands)) {
-            return spread(
-                    image, reading.spreads() ? reading : new ImageReading(/* upright= */ false, 0, 65535), longest);
+            ImageReading levels = reading.spreads() ? reading : new ImageReading(/* upright= */ false, 0, 65535);
+            return reduced(spread(image, levels), longest);
         }
     }
 
     /** In OpenCV's order of colours; to be closed. */
     private static Mat mat(Raster page, int[] bands) {
-        int[] reversed = IntStream.range(0, bands.length)
-                .map(i -> bands[bands.length - 1 - i])
-                .toArray();
+        int[] reversed = bands.clone();
+        Ints.reverse(reversed);
         int width = page.getWidth();
         Raster chosen = page.createChild(0, 0, width, page.getHeight(), 0, 0, reversed);
         Mat image = new Mat(page.getHeight(), width, opencv_core.CV_32FC(bands.length));
@@ -147,16 +110,15 @@ public final class ImageDecoder {
         return image;
     }
 
-    private static RgbImage spread(Mat image, ImageReading reading, int longest) {
-        try (Mat colour = new Mat()) {
-            if (image.depth() != opencv_core.CV_8U) {
-                double scale = 255 / (reading.white() - reading.black());
-                image.convertTo(image, opencv_core.CV_8U, scale, -reading.black() * scale);
-            }
-            boolean grey = image.channels() == 1;
-            opencv_imgproc.cvtColor(image, colour, grey ? opencv_imgproc.COLOR_GRAY2RGB : opencv_imgproc.COLOR_BGR2RGB);
-            return reduced(colour, longest);
+    /** Turns an image into red, green and blue bytes in its place, and returns it. */
+    private static Mat spread(Mat image, ImageReading reading) {
+        if (image.depth() != opencv_core.CV_8U) {
+            double scale = 255 / (reading.white() - reading.black());
+            image.convertTo(image, opencv_core.CV_8U, scale, -reading.black() * scale);
         }
+        boolean grey = image.channels() == 1;
+        opencv_imgproc.cvtColor(image, image, grey ? opencv_imgproc.COLOR_GRAY2RGB : opencv_imgproc.COLOR_BGR2RGB);
+        return image;
     }
 
     /**
@@ -193,8 +155,7 @@ public final class ImageDecoder {
     /** Decodes; what is returned is to be closed. */
     private static Mat read(String file, byte[] content, int flags) {
         byte[] whole = ImageHeader.withEnd(file, content);
-        try (BytePointer bytes = new BytePointer(whole);
-                Mat encoded = new Mat(1, whole.length, opencv_core.CV_8UC1, bytes)) {
+        try (Mat encoded = PlaneFilter.mat(whole, whole.length, 1, 1)) {
             Mat decoded = opencv_imgcodecs.imdecode(encoded, flags);
             if (decoded.empty()) {
                 decoded.close();
@@ -210,13 +171,7 @@ public final class ImageDecoder {
 
     private static RgbImage reduced(Mat image, int longest) {
         FrameSize size = new FrameSize(image.cols(), image.rows()).within(longest);
-        if (size.width() != image.cols()) {
-            try (Size target = new Size(size.width(), size.height())) {
-                opencv_imgproc.resize(image, image, target, 0, 0, opencv_imgproc.INTER_AREA);
-            }
-        }
-        byte[] pixels = new byte[3 * image.cols() * image.rows()];
-        image.data().get(pixels);
-        return new RgbImage(size.width(), size.height(), pixels);
+        PlaneFilter.resize(image, size.width(), size.height(), opencv_imgproc.INTER_AREA);
+        return new RgbImage(size.width(), size.height(), PlaneFilter.bytes(image));
     }
 }

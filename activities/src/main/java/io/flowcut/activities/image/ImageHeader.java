@@ -26,6 +26,7 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
     private static final int SOS = 0xda;
     private static final int APP1 = 0xe1;
 
+    private static final byte[] JPEG_START = {(byte) 0xff, (byte) SOI};
     private static final byte[] JPEG_END = {(byte) 0xff, (byte) EOI};
     private static final byte[] PNG_END = {0, 0, 0, 0, 'I', 'E', 'N', 'D', (byte) 0xae, 0x42, 0x60, (byte) 0x82};
 
@@ -50,7 +51,7 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
     }
 
     static boolean isJpeg(byte[] content) {
-        return content.length > 1 && unsigned(content, 0) == 0xff && unsigned(content, 1) == SOI;
+        return startsWith(content, 0, JPEG_START);
     }
 
     /** The content of a file with the mark at its end, also where it lacks that. */
@@ -119,23 +120,19 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
         int at = 2;
         while (true) {
             at = nextMarker(content, at);
-            if (at < 0) {
-                if (!scan) {
-                    throw truncated(file);
-                }
+            if (at < 0 && !scan) {
+                throw truncated(file);
+            } else if (at < 0) {
                 return checked(file, size, orientation, /* deep= */ false, content.length, /* complete= */ false);
             }
-            int marker = unsigned(content, at++);
+            int marker = Byte.toUnsignedInt(content[at++]);
             if (marker == EOI) {
                 return checked(file, scan ? size : null, orientation, /* deep= */ false, at, /* complete= */ true);
             }
             if (isStandalone(marker)) {
                 continue;
             }
-            if (at + 2 > content.length) {
-                throw truncated(file);
-            }
-            int length = numbers.getChar(at);
+            int length = at + 2 > content.length ? 0 : numbers.getChar(at);
             if (length < 2 || at + length > content.length) {
                 throw truncated(file);
             }
@@ -155,7 +152,7 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
     /** Index of the code of the next marker, past entropy-coded data and fill bytes; -1 at the end of the file. */
     private static int nextMarker(byte[] content, int from) {
         for (int at = from; at + 1 < content.length; at++) {
-            int code = unsigned(content, at + 1);
+            int code = Byte.toUnsignedInt(content[at + 1]);
             if (content[at] == (byte) 0xff && code != 0 && code != 0xff) {
                 return at + 1;
             }
@@ -183,9 +180,5 @@ record ImageHeader(FrameSize size, Orientation orientation, boolean deep, int en
 
     private static FlowCutException truncated(String file) {
         return FlowCutException.badInput(file, "the image is truncated");
-    }
-
-    private static int unsigned(byte[] content, int at) {
-        return content[at] & 0xff;
     }
 }

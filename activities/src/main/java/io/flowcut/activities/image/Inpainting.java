@@ -4,7 +4,6 @@ import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
-import org.bytedeco.opencv.opencv_core.Size;
 
 /**
  * Paints over hidden pixels with a smooth blend of the colours around them (pull-push; Gortler and others, 1996). The patch has no
@@ -45,9 +44,8 @@ public final class Inpainting {
         }
         try (Mat painted = PlaneFilter.picture(frame, frame.width(), frame.height());
                 Mat blend = PlaneFilter.mat(colours, small.width(), small.height(), 3);
-                Mat where = PlaneFilter.mat(mask.pixels(), frame.width(), frame.height(), 1);
-                Size size = new Size(frame.width(), frame.height())) {
-            opencv_imgproc.resize(blend, blend, size, 0, 0, opencv_imgproc.INTER_LINEAR);
+                Mat where = PlaneFilter.mat(mask.pixels(), frame.width(), frame.height(), 1)) {
+            PlaneFilter.resize(blend, frame.width(), frame.height(), opencv_imgproc.INTER_LINEAR);
             blend.copyTo(painted, where);
             return new RgbImage(frame.width(), frame.height(), PlaneFilter.bytes(painted));
         }

@@ -1,5 +1,7 @@
 package io.flowcut.activities.image;
 
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import java.awt.image.DataBufferByte;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,19 +20,26 @@ final class JpegRows {
     /** Bytes without which the last rows of an image look different. */
     private static final int LAST_BYTES = 8;
 
+    /** Rows that may be missing: the last blocks, whose colours are blended with the row above. */
+    private static final int LAST_ROWS = 18;
+    /** Part of the rows of a large image that may be missing. */
+    private static final double LAST_PART = 1 / 16.0;
+
     private JpegRows() {}
 
-    /**
-     * The number of rows that are there, counted from the top.
-     *
-     * @param content the file, without the mark that ends the image
-     * @throws IOException when nothing can be decoded
-     */
-    static int count(String file, byte[] content, int height) throws IOException {
-        byte[] all = decode(file, content);
-        byte[] fewer = decode(file, Arrays.copyOf(content, content.length - LAST_BYTES));
-        int change = Arrays.mismatch(all, fewer);
-        return change < 0 ? height : (int) ((long) change * height / all.length);
+    /** Refuses a file that lacks more than its last rows, besides the mark that ends the image. */
+    static void requireMost(String file, byte[] content, int height) {
+        try {
+            byte[] all = decode(file, content);
+            int change = Arrays.mismatch(all, decode(file, Arrays.copyOf(content, content.length - LAST_BYTES)));
+            long rows = change < 0 ? height : (long) change * height / all.length;
+            if (height - rows > Math.max(LAST_ROWS, LAST_PART * height)) {
+                throw FlowCutException.badInput(
+                        file, "the image is truncated, only " + rows + " of its " + height + " rows are there");
+            }
+        } catch (IOException | IndexOutOfBoundsException e) {
+            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the image is truncated", e);
+        }
     }
 
     private static byte[] decode(String file, byte[] content) throws IOException {

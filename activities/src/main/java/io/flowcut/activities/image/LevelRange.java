@@ -61,9 +61,8 @@ public final class LevelRange {
                     values[kept++] = value;
                 }
             }
-            float[] counted = Arrays.copyOf(values, kept);
-            Arrays.sort(counted);
-            return counted;
+            Arrays.sort(values, 0, kept);
+            return Arrays.copyOf(values, kept);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.flowcut.activities.image;
 
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
@@ -28,21 +30,16 @@ public final class MaskImage {
         RgbImage image = decoder.decode(file, content, ImageReading.AS_STORED, Integer.MAX_VALUE);
         Optional<BinaryMask> opaque = decoder.opaque(file, content);
         byte[] rgb = image.pixels();
-        int pixels = rgb.length / 3;
         IntPredicate shown = i -> opaque.isEmpty() || opaque.get().pixels()[i] == 1;
         IntUnaryOperator level =
                 i -> Math.max(rgb[3 * i] & 0xff, Math.max(rgb[3 * i + 1] & 0xff, rgb[3 * i + 2] & 0xff));
-        int brightest =
-                IntStream.range(0, pixels).filter(shown).map(level).max().orElseThrow();
-        if (opaque.isPresent()) {
-            long grey = IntStream.range(0, pixels)
-                    .filter(shown)
-                    .map(level)
-                    .filter(one -> 16 * one > brightest && 16 * one < 15 * brightest)
-                    .count();
-            if (brightest < 128 || grey > EDGES * opaque.get().area()) {
-                return opaque.get();
-            }
+        int[] levels =
+                IntStream.range(0, rgb.length / 3).filter(shown).map(level).toArray();
+        int brightest = Ints.max(levels);
+        IntPredicate isGrey = one -> 16 * one > brightest && 16 * one < 15 * brightest;
+        if (opaque.isPresent()
+                && (brightest < 128 || Arrays.stream(levels).filter(isGrey).count() > EDGES * levels.length)) {
+            return opaque.get();
         }
         if (brightest == 0) {
             throw FlowCutException.badInput(file, "the mask is empty: all of it is black");

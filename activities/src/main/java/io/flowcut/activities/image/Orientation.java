@@ -9,6 +9,8 @@ import javax.imageio.plugins.tiff.TIFFDirectory;
 import javax.imageio.plugins.tiff.TIFFField;
 import javax.imageio.stream.ImageInputStream;
 import javax.imageio.stream.MemoryCacheImageInputStream;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.opencv_core.Mat;
 
 /**
  * How a stored image is laid to be seen upright: first mirrored left to right or not, then turned.
@@ -84,25 +86,15 @@ public record Orientation(boolean mirrored, int quarterTurns) {
         if (equals(AS_STORED)) {
             return source;
         }
-        int width = stored.width();
-        int height = stored.height();
-        int newWidth = swapsSides() ? height : width;
-
-        byte[] turned = new byte[source.length];
-        for (int y = 0, from = 0; y < height; y++) {
-            for (int column = 0; column < width; column++, from += channels) {
-                int x = mirrored ? width - 1 - column : column;
-                int newX = quarterTurns == 0
-                        ? x
-                        : quarterTurns == 1 ? height - 1 - y : quarterTurns == 2 ? width - 1 - x : y;
-                int newY = quarterTurns == 0
-                        ? y
-                        : quarterTurns == 1 ? x : quarterTurns == 2 ? height - 1 - y : width - 1 - x;
-                for (int k = 0; k < channels; k++) {
-                    turned[channels * (newY * newWidth + newX) + k] = source[from + k];
-                }
+        try (Mat image = PlaneFilter.mat(source, stored.width(), stored.height(), channels)) {
+            if (mirrored) {
+                opencv_core.flip(image, image, /* flipCode= */ 1);
             }
+            if (quarterTurns > 0) {
+                // OpenCV numbers one, two and three clockwise turns from 0.
+                opencv_core.rotate(image, image, quarterTurns - 1);
+            }
+            return PlaneFilter.bytes(image);
         }
-        return turned;
     }
 }

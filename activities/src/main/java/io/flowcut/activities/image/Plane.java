@@ -1,5 +1,6 @@
 package io.flowcut.activities.image;
 
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
 import java.util.function.BiConsumer;
@@ -44,8 +45,8 @@ public record Plane(int width, int height, byte[] values) {
 
     /** The mask of the pixels, by their indices, that pass a test. */
     public Plane where(IntPredicate inside) {
-        return new Plane(
-                width, height, BinaryMask.where(width, height, all(), inside).pixels());
+        BinaryMask mask = BinaryMask.where(width, height, all(), inside);
+        return new Plane(width, height, mask.pixels());
     }
 
     public Plane above(double level) {
@@ -137,11 +138,7 @@ public record Plane(int width, int height, byte[] values) {
 
     /** The radius of the largest disc in a mask. */
     public double thickness() {
-        float most = 0;
-        for (float depth : PlaneFilter.depth(values, width, height)) {
-            most = Math.max(most, depth);
-        }
-        return most;
+        return Floats.max(PlaneFilter.depth(values, width, height));
     }
 
     /** The caller closes it. */

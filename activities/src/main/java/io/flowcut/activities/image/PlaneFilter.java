@@ -16,15 +16,14 @@ public final class PlaneFilter {
 
     /** An image at a smaller size, 3 bytes a pixel; the caller closes it. */
     public static Mat picture(RgbImage image, int width, int height) {
-        Mat full = mat(image.pixels(), image.width(), image.height(), 3);
-        if (image.width() == width && image.height() == height) {
-            return full;
-        }
-        try (full;
-                Size size = new Size(width, height)) {
-            Mat reduced = new Mat();
-            opencv_imgproc.resize(full, reduced, size, 0, 0, opencv_imgproc.INTER_AREA);
-            return reduced;
+        return resize(mat(image.pixels(), image.width(), image.height(), 3), width, height, opencv_imgproc.INTER_AREA);
+    }
+
+    /** Resizes an image in its place, and returns it. */
+    public static Mat resize(Mat image, int width, int height, int interpolation) {
+        try (Size size = new Size(width, height)) {
+            opencv_imgproc.resize(image, image, size, 0, 0, interpolation);
+            return image;
         }
     }
 
@@ -37,22 +36,18 @@ public final class PlaneFilter {
 
     /** Gaussian blur with a deviation of {@code sigma} pixels. */
     public static float[] blur(float[] values, int width, int height, int channels, double sigma) {
-        try (Mat source = mat(values, width, height, channels);
-                Mat target = new Mat();
+        try (Mat plane = mat(values, width, height, channels);
                 Size kernel = new Size(0, 0)) {
-            opencv_imgproc.GaussianBlur(source, target, kernel, sigma);
-            return floats(target);
+            opencv_imgproc.GaussianBlur(plane, plane, kernel, sigma);
+            return floats(plane);
         }
     }
 
     /** Mean over the area of each new pixel; linear interpolation where the new size is larger. */
     public static float[] resize(float[] values, int width, int height, int channels, int newWidth, int newHeight) {
-        try (Mat source = mat(values, width, height, channels);
-                Mat target = new Mat();
-                Size size = new Size(newWidth, newHeight)) {
-            int how = newHeight < height ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_LINEAR;
-            opencv_imgproc.resize(source, target, size, 0, 0, how);
-            return floats(target);
+        int how = newHeight < height ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_LINEAR;
+        try (Mat plane = mat(values, width, height, channels)) {
+            return floats(resize(plane, newWidth, newHeight, how));
         }
     }
 
@@ -67,30 +62,25 @@ public final class PlaneFilter {
 
     /** For each pixel its 4-connected region of those that are not 0, from 1 on; 0 where it is in none. */
     public static int[] regions(byte[] inside, int width, int height) {
-        int[] regions = new int[inside.length];
         try (Mat source = mat(inside, width, height, 1);
                 Mat target = new Mat()) {
             opencv_imgproc.connectedComponents(source, target, 4, opencv_core.CV_32S);
-            new IntPointer(target.data()).get(regions);
+            return ints(target);
         }
-        return regions;
     }
 
     /** Colours in [0, 1] to CIE Lab: L in [0, 100], a and b about -127 to 127. */
     public static float[] lab(float[] rgb, int width, int height) {
-        try (Mat source = mat(rgb, width, height, 3);
-                Mat target = new Mat()) {
-            opencv_imgproc.cvtColor(source, target, opencv_imgproc.COLOR_RGB2Lab);
-            return floats(target);
+        try (Mat colours = mat(rgb, width, height, 3)) {
+            opencv_imgproc.cvtColor(colours, colours, opencv_imgproc.COLOR_RGB2Lab);
+            return floats(colours);
         }
     }
 
     /**
-     * How an image differs from another one that is seen at other places.
+     * The mean absolute difference of the channels, per pixel, between an image and another one that is seen at other places.
      *
-     * @param picture 3 bytes a pixel, as {@code other}
      * @param places x and y in {@code other} for each pixel; outside, its border pixels are repeated
-     * @return the mean absolute difference of the channels, per pixel
      */
     public static float[] difference(byte[] picture, byte[] other, float[] places, int width, int height) {
         try (Mat source = mat(other, width, height, 3);
@@ -169,7 +159,7 @@ public final class PlaneFilter {
         return mat;
     }
 
-    private static Mat mat(float[] values, int width, int height, int channels) {
+    public static Mat mat(float[] values, int width, int height, int channels) {
         Mat mat = new Mat(height, width, opencv_core.CV_32FC(channels));
         new FloatPointer(mat.data()).put(values, 0, width * height * channels);
         return mat;
@@ -181,7 +171,13 @@ public final class PlaneFilter {
         return values;
     }
 
-    static float[] floats(Mat mat) {
+    public static int[] ints(Mat mat) {
+        int[] values = new int[mat.rows() * mat.cols() * mat.channels()];
+        new IntPointer(mat.data()).get(values);
+        return values;
+    }
+
+    public static float[] floats(Mat mat) {
         float[] values = new float[mat.rows() * mat.cols() * mat.channels()];
         new FloatPointer(mat.data()).get(values);
         return values;

@@ -57,10 +57,8 @@ public final class Tiff implements AutoCloseable {
 
     public static Tiff of(FileSystem files, FileSystem.Entry file) {
         Location place = file.location();
-        return new Tiff(
-                place.toString(),
-                file.size(),
-                () -> files.open(place).orElseThrow(() -> FlowCutException.badInput(place, "no such file")));
+        Source source = () -> files.open(place).orElseThrow(() -> FlowCutException.badInput(place, "no such file"));
+        return new Tiff(place.toString(), file.size(), source);
     }
 
     /** Whether a file's ending is that of a TIFF file. */
@@ -126,9 +124,8 @@ public final class Tiff implements AutoCloseable {
         double number(int tag, double usual) {
             Entry entry = all.getEntryById(tag);
             Object value = entry == null ? null : entry.getValue();
-            Object first = value != null && value.getClass().isArray() && Array.getLength(value) > 0
-                    ? Array.get(value, 0)
-                    : value;
+            boolean several = value != null && value.getClass().isArray() && Array.getLength(value) > 0;
+            Object first = several ? Array.get(value, 0) : value;
             return first instanceof Number number ? number.doubleValue() : usual;
         }
 
@@ -212,12 +209,11 @@ public final class Tiff implements AutoCloseable {
 
     /** The library answers some damaged files with unchecked exceptions. */
     private FlowCutException unreadable(Exception cause) {
-        String text = cause instanceof EOFException
-                ? "it is truncated"
-                : FlowCutException.oneLine(String.valueOf(cause.getMessage()));
-        return cause instanceof FlowCutException own
-                ? own
-                : new FlowCutException(ErrorType.BAD_INPUT, name + ": not a readable TIFF: " + text, cause);
+        if (cause instanceof FlowCutException own) {
+            return own;
+        }
+        String text = cause instanceof EOFException ? "it is truncated" : FlowCutException.oneLine(cause.getMessage());
+        return new FlowCutException(ErrorType.BAD_INPUT, name + ": not a readable TIFF: " + text, cause);
     }
 
     private byte[] block(long number) {

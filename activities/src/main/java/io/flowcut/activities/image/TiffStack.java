@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -43,15 +44,11 @@ public final class TiffStack {
         if (isOme() && pages.length > declared() && declared() > 1) {
             throw tiff.broken("holds several series of images; save each as a file of its own");
         }
-        if (pages.length < declared()
-                && channels() * slices() > 1
-                && all(first.description(), "FileName=\"([^\"]*)").stream()
-                                .distinct()
-                                .count()
-                        > 1) {
-            throw tiff.broken("holds a part of a set of OME files; save the channel that you need as one stack");
-        }
         if (pages.length < declared()) {
+            Set<String> files = Set.copyOf(all(first.description(), "FileName=\"([^\"]*)"));
+            if (channels() * slices() > 1 && files.size() > 1) {
+                throw tiff.broken("holds a part of a set of OME files; save the channel that you need as one stack");
+            }
             warnings.add(pages.length + " of the " + declared() + " pages that the file declares were found");
         }
     }
@@ -126,9 +123,8 @@ public final class TiffStack {
     private void readImageJ(String text) {
         axes.put('C', count(text, "\nchannels=(\\d+)"));
         axes.put('Z', count(text, "\nslices=(\\d+)"));
-        axes.put(
-                'T',
-                Math.max(count(text, "\nframes=(\\d+)"), count(text, "\nimages=(\\d+)") / length('C') / length('Z')));
+        int images = count(text, "\nimages=(\\d+)");
+        axes.put('T', Math.max(count(text, "\nframes=(\\d+)"), images / length('C') / length('Z')));
         interval = number(text, "\nfinterval=(.*)")
                 * unit(SECONDS, find(text, "\ntunit=(.*)").orElse("s"));
         find(text, "\nunit=(.*)").ifPresent(this::calibrate);
@@ -180,11 +176,8 @@ public final class TiffStack {
     }
 
     private static List<String> all(String text, String pattern) {
-        return Pattern.compile(pattern)
-                .matcher(text)
-                .results()
-                .map(found -> found.group(1))
-                .toList();
+        Matcher matcher = Pattern.compile(pattern).matcher(text);
+        return matcher.results().map(found -> found.group(1)).toList();
     }
 
     private static Optional<String> find(String text, String pattern) {
@@ -193,11 +186,8 @@ public final class TiffStack {
 
     /** 0 where there is none. */
     private static double number(String text, String pattern) {
-        return find(text, pattern)
-                .map(String::strip)
-                .filter(one -> one.matches("\\d+\\.?\\d*([eE][-+]?\\d\\d?)?"))
-                .map(Double::valueOf)
-                .orElse(0.0);
+        String found = find(text, pattern).orElse("").strip();
+        return found.matches("\\d+\\.?\\d*([eE][-+]?\\d\\d?)?") ? Double.parseDouble(found) : 0;
     }
 
     private static int count(String text, String pattern) {
@@ -206,11 +196,8 @@ public final class TiffStack {
 
     /** 0 for one that is not known. The sign for micro comes in several spellings. */
     private static double unit(Map<String, Double> units, String name) {
-        return units.getOrDefault(
-                name.strip()
-                        .replaceFirst("^(\\P{ASCII}+|\\\\u00[Bb]5|&#\\w+;)", "u")
-                        .replaceFirst("(?<=micron|hour)s$", ""),
-                0.0);
+        String ascii = name.strip().replaceFirst("^(\\P{ASCII}+|\\\\u00[Bb]5|&#\\w+;)", "u");
+        return units.getOrDefault(ascii.replaceFirst("(?<=micron|hour)s$", ""), 0.0);
     }
 
     private int length(char axis) {
@@ -221,9 +208,7 @@ public final class TiffStack {
         return (long) length('C') * length('Z') * length('T');
     }
 
-    /**
-     * The places of the frames of one channel and slice, both from 0. Pages that were appended are further frames.
-     */
+    /** The places of the frames of one channel and slice, both from 0. Pages that were appended are further frames. */
     public long[] frames(int channel, int slice) {
         long start = 0;
         long step = 1;

@@ -64,13 +64,14 @@ class CameraMotionTest {
                 flow.vectors()[2 * i] += 9;
             }
         }
-        assertSame(CameraMotion.of(flow, (x, y) -> x < border), CAMERA, 0.5);
-        assertThat(CameraMotion.of(flow, (x, y) -> false)).isEqualTo(Homography.IDENTITY);
+        assertSame(CameraMotion.of(flow, pixel -> pixel % flow.width() < border), CAMERA, 0.5);
+        assertThat(CameraMotion.of(flow, pixel -> false)).isEqualTo(Homography.IDENTITY);
     }
 
     @Test
     void vectorsAlongOneLineTellNoCamera() {
-        assertThat(CameraMotion.of(flow(CAMERA, 0), (x, y) -> y == 82)).isEqualTo(Homography.IDENTITY);
+        assertThat(CameraMotion.of(flow(CAMERA, 0), pixel -> pixel / WIDTH == 82))
+                .isEqualTo(Homography.IDENTITY);
     }
 
     @Test

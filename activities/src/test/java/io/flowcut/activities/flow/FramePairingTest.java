@@ -72,11 +72,11 @@ class FramePairingTest {
                 needed.add(wanted);
                 assertThat(FakeVideo.index(pairs.get(wanted))).isEqualTo(wanted);
             }
-            assertThat(pairs.held()).isLessThanOrEqualTo(2 * pairing.stride() + 1);
+            assertThat(pairs.decoded.size()).isLessThanOrEqualTo(2 * pairing.stride() + 1);
             pairs.done(frame);
         }
         assertThat(video.decoded()).containsExactlyElementsOf(needed);
-        assertThat(pairs.held()).isZero();
+        assertThat(pairs.decoded.size()).isZero();
     }
 
     private static List<Integer> wanted(FramePairing pairing, int frame) {
@@ -94,7 +94,7 @@ class FramePairingTest {
                 new PairFrames<>(new FakeVideo(1000).open()::read, pairing, new FrameRange(0, 1000));
         for (int frame = 0; frame < 1000; frame++) {
             wanted(pairing, frame).forEach(pairs::get);
-            assertThat(pairs.held()).isLessThanOrEqualTo(5);
+            assertThat(pairs.decoded.size()).isLessThanOrEqualTo(5);
             pairs.done(frame);
         }
     }

@@ -1,49 +1,45 @@
 package io.flowcut.activities.propose.crowd;
 
-import io.flowcut.activities.base.step.ChunkedRecords;
-import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.solo.InstanceNetwork;
-import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
-import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.propose.api.DetectStep;
-import io.flowcut.activities.propose.motion.ObjectFinder;
-import io.flowcut.activities.segment.Segmenter;
-import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
-import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
-import io.flowcut.workflows.config.InstancesConfig;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
  * Finds the instances that motion misses or merges. The {@link InstanceNetwork} runs on key frames in a {@link TileLayout}, and {@link Resemblance}
  * keeps what looks like the things that move. That is slow and adds little to a few objects, so a sample of each part first has to show a crowd.
+ *
+ * @param moving what motion found in each frame of the part
  */
-final class CrowdFinder {
-    private static final int VERSION = 8;
+record CrowdFinder(
+        Host host,
+        InstanceNetwork network,
+        VideoKeys keys,
+        FrameRange part,
+        List<List<FrameObject>> moving,
+        StepProgress progress) {
 
     /** A frame with so many instances is no sign of a crowd: they may be a pair, or the halves of one object. */
     private static final int FEW = 2;
@@ -59,96 +55,71 @@ final class CrowdFinder {
     /** Weaker instances continue no track. */
     private static final double WEAKEST = 0.25;
 
-    private final Host host;
-    private final InstanceNetwork network;
-    private final Segmenter.Proposals motion;
-    private final VideoKeys keys;
-    private final VideoInfo video;
-    private final InstancesConfig config;
-
-    /** @param motion what {@link ObjectFinder} found */
-    CrowdFinder(Host host, InstanceNetwork network, Segmenter.Proposals motion) {
-        this.host = host;
-        this.network = network;
-        this.motion = motion;
-        keys = motion.keys();
-        video = WorkingFrames.of(keys.video());
-        config = keys.config().instances();
+    /** The record of each frame. */
+    List<byte[]> process(IntToDoubleFunction seconds) {
+        VideoInfo video = WorkingFrames.of(keys.video());
+        double duration = seconds.applyAsDouble(part.end() - 1) - seconds.applyAsDouble(part.first());
+        double rate = duration > 0 ? (part.size() - 1) / duration : 0;
+        boolean always = keys.config().instances().alwaysTiled();
+        Map<Integer, FrameObjects> found = TileLayout.of(moving, video.width(), video.height(), rate)
+                .filter(layout -> always || isCrowd(find(layout.sampleOf(part.size()), video)))
+                .map(layout -> find(layout, video))
+                .orElseGet(() -> idle(video));
+        return IntStream.range(part.first(), part.end())
+                .mapToObj(frame -> CODEC.encode(Optional.ofNullable(found.get(frame))))
+                .toList();
     }
 
-    /** @param motion key of what {@link ObjectFinder} found in the same chunk */
-    static StepKey key(StepKey motion, InstancesConfig config) {
-        return StepKey.of(ObjectFinder.STEP, VERSION)
-                .input(config.alwaysTiled() ? "all shots" : "crowds")
-                .input(motion.hex())
-                .input(ShippedModel.INSTANCES.use().sha256());
-    }
-
-    /**
-     * Stores the objects of each key frame. It goes on at the first chunk that is missing.
-     *
-     * @param objects the key of a chunk
-     * @param shots the first frame of each shot
-     */
-    StepStats process(Function<FrameRange, StepKey> objects, List<Integer> shots, StepProgress progress) {
-        IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
-        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            PartWriter writer = new PartWriter(host.store(), keys.chunks(), objects, shots, progress);
-            StepProgress searched = progress.tally("frames searched for more objects");
-            for (FrameRange part : writer.parts()) {
-                List<List<FrameObject>> moving = read(part, searched);
-                double duration = seconds.applyAsDouble(part.end() - 1) - seconds.applyAsDouble(part.first());
-                double rate = duration > 0 ? (part.size() - 1) / duration : 0;
-                Function<TileLayout, List<Optional<FrameObjects>>> find =
-                        layout -> rated(detect(layout, part, searched), moving);
-                writer.add(TileLayout.of(moving, video.width(), video.height(), rate)
-                        .filter(layout -> config.alwaysTiled() || isCrowd(find.apply(layout.sampleOf(part.size()))))
-                        .map(find)
-                        .orElseGet(() -> idle(part))
-                        .stream()
-                        .map(CODEC::encode)
-                        .toList());
-            }
-            return StepStats.timed(ObjectFinder.STEP, time.seconds());
+    private Map<Integer, FrameObjects> idle(VideoInfo video) {
+        Map<Integer, FrameObjects> empty = new HashMap<>();
+        for (int frame = part.first(); frame < part.end(); frame += IDLE_STEP) {
+            empty.put(frame, new FrameObjects(frame, video.width(), video.height(), List.of()));
         }
+        return empty;
     }
 
-    private static boolean isCrowd(List<Optional<FrameObjects>> sample) {
-        return sample.stream()
-                        .flatMap(Optional::stream)
-                        .map(frame -> frame.from(MatchingConfig.DEFAULT.minMaskScore()))
-                        .mapToInt(frame -> Math.max(0, frame.objects().size() - FEW))
-                        .sum()
-                >= SURPLUS;
-    }
-
-    private List<List<FrameObject>> read(FrameRange part, StepProgress progress) {
-        List<List<FrameObject>> masks = new ArrayList<>();
-        try (ChunkedRecords records = keys.records(host.store(), part.first(), motion.objects())) {
-            while (masks.size() < part.size()) {
-                masks.add(ProposalCodec.decode(records.next()));
-            }
+    private static boolean isCrowd(Map<Integer, FrameObjects> sample) {
+        int surplus = 0;
+        for (FrameObjects frame : sample.values()) {
+            FrameObjects strong = frame.from(MatchingConfig.DEFAULT.minMaskScore());
+            surplus += Math.max(0, strong.objects().size() - FEW);
         }
-        progress.finished(0);
-        return masks;
+        return surplus >= SURPLUS;
     }
 
-    private List<Optional<FrameObjects>> detect(TileLayout layout, FrameRange part, StepProgress progress) {
+    /** The instances of each key frame, with their final scores. */
+    private Map<Integer, FrameObjects> find(TileLayout layout, VideoInfo video) {
+        Resemblance resemblance = new Resemblance();
+        Map<Integer, List<FrameObject>> wanted = new HashMap<>();
+        for (FrameObjects key : detect(layout, video)) {
+            List<FrameObject> enlarged = moving.get(key.frame() - part.first()).stream()
+                    .map(one -> one.resized(video.width(), video.height()))
+                    .toList();
+            List<FrameObject> confirmed = key.objects().stream()
+                    .filter(one -> Resemblance.isConfirmed(one, enlarged))
+                    .toList();
+            confirmed.forEach(resemblance::confirm);
+            wanted.put(key.frame(), keys.config().instances().movingOnly() ? confirmed : key.objects());
+        }
+        Map<Integer, FrameObjects> found = new HashMap<>();
+        wanted.forEach((frame, instances) -> {
+            List<FrameObject> rated = instances.stream().map(resemblance::rate).toList();
+            found.put(frame, new FrameObjects(frame, video.width(), video.height(), rated).from(WEAKEST));
+        });
+        return found;
+    }
+
+    private List<FrameObjects> detect(TileLayout layout, VideoInfo video) {
         FrameSource source = host.videos().apply(keys.video());
-        List<Optional<FrameObjects>> found = new ArrayList<>();
+        List<FrameObjects> found = new ArrayList<>();
         // Each batch has one key frame, so that these are computed side by side.
         DetectStep.Frames frames =
                 new DetectStep.Frames(source, part.first(), t -> layout.isKeyFrame(t, part.size()), layout.step());
         // The image, its window, the owner of each pixel and the network's buffers.
         long bytes = (14L * video.width() * video.height() + (64 << 20)) / layout.step();
         try (DetectStep step = new DetectStep(frames, new InWindow(network, layout), 1, bytes)) {
-            host.runner()
-                    .runParts(
-                            step,
-                            part.size(),
-                            progress.attempt(),
-                            record -> found.add(CODEC.decode(record)),
-                            () -> progress.finished(0));
+            Consumer<byte[]> keep = record -> CODEC.decode(record).ifPresent(found::add);
+            host.runner().runParts(step, part.size(), progress.attempt(), keep, () -> progress.finished(0));
         }
         return found;
     }
@@ -158,17 +129,12 @@ final class CrowdFinder {
         public List<List<FrameObject>> detectAll(List<RgbImage> images) {
             Box window = layout.window();
             RgbImage first = images.get(0);
-            return network
-                    .detect(
-                            images.stream().map(image -> image.cut(window)).toList(),
-                            layout.rows(),
-                            layout.columns(),
-                            WEAKEST)
-                    .stream()
-                    .map(objects -> objects.stream()
-                            .map(one -> one.with(
-                                    one.mask().placed(window.left(), window.top(), first.width(), first.height())))
-                            .toList())
+            UnaryOperator<FrameObject> inFrame =
+                    one -> one.with(one.mask().placed(window.left(), window.top(), first.width(), first.height()));
+            List<RgbImage> windows =
+                    images.stream().map(image -> image.cut(window)).toList();
+            return network.detect(windows, layout.rows(), layout.columns(), WEAKEST).stream()
+                    .map(objects -> objects.stream().map(inFrame).toList())
                     .toList();
         }
 
@@ -179,45 +145,5 @@ final class CrowdFinder {
 
         @Override
         public void close() {}
-    }
-
-    private List<Optional<FrameObjects>> rated(List<Optional<FrameObjects>> found, List<List<FrameObject>> moving) {
-        Resemblance resemblance = new Resemblance();
-        Set<FrameObject> confirmed = Collections.newSetFromMap(new IdentityHashMap<>());
-        for (int t = 0; t < found.size(); t++) {
-            if (found.get(t).isEmpty()) {
-                continue;
-            }
-            List<FrameObject> enlarged = moving.get(t).stream()
-                    .map(one -> one.resized(video.width(), video.height()))
-                    .toList();
-            for (FrameObject instance : found.get(t).orElseThrow().objects()) {
-                if (Resemblance.isConfirmed(instance, enlarged)) {
-                    resemblance.confirm(instance);
-                    confirmed.add(instance);
-                }
-            }
-        }
-
-        return found.stream()
-                .map(frame -> frame.map(key -> objects(
-                        key.frame(),
-                        key.objects().stream()
-                                .filter(instance -> !config.movingOnly() || confirmed.contains(instance))
-                                .map(resemblance::rate)
-                                .filter(instance -> instance.score() >= WEAKEST)
-                                .toList())))
-                .toList();
-    }
-
-    private List<Optional<FrameObjects>> idle(FrameRange part) {
-        return IntStream.range(part.first(), part.end())
-                .mapToObj(frame ->
-                        Optional.of(objects(frame, List.of())).filter(none -> (frame - part.first()) % IDLE_STEP == 0))
-                .toList();
-    }
-
-    private FrameObjects objects(int frame, List<FrameObject> objects) {
-        return new FrameObjects(frame, video.width(), video.height(), objects);
     }
 }

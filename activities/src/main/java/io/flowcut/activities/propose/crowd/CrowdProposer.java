@@ -1,33 +1,43 @@
 package io.flowcut.activities.propose.crowd;
 
 import io.flowcut.activities.base.step.ChunkedRecords;
+import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.solo.InstanceNetwork;
+import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.propose.motion.MotionProposer;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** Proposes what the shipped instance network finds in crowds, where motion misses and merges objects. */
 public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network, Segmenter segmenter)
         implements Proposer {
+
+    private static final int VERSION = 8;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         return MotionProposer.of(config, networks)
@@ -43,7 +53,10 @@ public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network,
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        return CrowdFinder.key(motion.key(keys, chunk), keys.config().instances());
+        return StepKey.of(Shots.STEP, VERSION)
+                .input(keys.config().instances().alwaysTiled() ? "all shots" : "crowds")
+                .input(motion.key(keys, chunk).hex())
+                .input(ShippedModel.INSTANCES.use().sha256());
     }
 
     @Override
@@ -72,14 +85,30 @@ public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network,
         KeyFrameCodec codec = new KeyFrameCodec();
         try (ChunkedRecords records = keys.records(store, 0, chunk -> key(keys, chunk))) {
             return IntStream.range(0, keys.video().frames())
-                    .allMatch(frame -> codec.decode(records.next())
-                            .map(found -> found.objects().isEmpty())
-                            .orElse(true));
+                    .allMatch(frame -> codec.decode(records.next()).stream()
+                            .allMatch(found -> found.objects().isEmpty()));
         }
     }
 
+    /** Stores the objects of each key frame. It goes on at the first chunk that is missing. */
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
-        return new CrowdFinder(host, network, motion.proposals(keys))
-                .process(chunk -> key(keys, chunk), new Shots(host.store(), keys).starts(), progress);
+        List<Integer> shots = new Shots(host.store(), keys).starts();
+        IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            PartWriter writer = new PartWriter(host.store(), keys.chunks(), chunk -> key(keys, chunk), shots, progress);
+            StepProgress searched = progress.tally("frames searched for more objects");
+            for (FrameRange part : writer.parts()) {
+                List<List<FrameObject>> moving = new ArrayList<>();
+                try (ChunkedRecords records =
+                        keys.records(host.store(), part.first(), chunk -> motion.key(keys, chunk))) {
+                    while (moving.size() < part.size()) {
+                        moving.add(ProposalCodec.decode(records.next()));
+                    }
+                }
+                searched.finished(0);
+                writer.add(new CrowdFinder(host, network, keys, part, moving, searched).process(seconds));
+            }
+            return StepStats.timed(Shots.STEP, time.seconds());
+        }
     }
 }

@@ -34,12 +34,11 @@ final class Resemblance {
     /** Whether most of an instance lies in masks of motion, which may be on another grid. */
     static boolean isConfirmed(FrameObject instance, List<FrameObject> moving) {
         Rle mask = instance.mask();
-        return 2
-                        * moving.stream()
-                                .mapToLong(
-                                        one -> Rle.intersection(mask, one.mask().resized(mask.width(), mask.height())))
-                                .sum()
-                > mask.area();
+        long shared = 0;
+        for (FrameObject one : moving) {
+            shared += Rle.intersection(mask, one.mask().resized(mask.width(), mask.height()));
+        }
+        return 2 * shared > mask.area();
     }
 
     void confirm(FrameObject instance) {
@@ -48,20 +47,17 @@ final class Resemblance {
         }
     }
 
-    private double similarity(FrameObject instance) {
+    /** The instance with its final score, and without its embedding. */
+    FrameObject rate(FrameObject instance) {
         Embedding own = Objects.requireNonNull(instance.embedding());
         int nearest = Math.min(MOST_NEAREST, (int) Math.ceil(NEAREST * examples.size()));
-        return examples.stream()
+        double similarity = examples.stream()
                 .mapToDouble(own::similarity)
                 .sorted()
                 .skip((long) examples.size() - nearest)
                 .average()
                 .orElse(0);
-    }
-
-    /** The instance with its final score, and without its embedding. */
-    FrameObject rate(FrameObject instance) {
-        double share = Math.max(0, Math.min(1, (similarity(instance) - UNLIKE) / (ALIKE - UNLIKE)));
+        double share = Math.max(0, Math.min(1, (similarity - UNLIKE) / (ALIKE - UNLIKE)));
         return new FrameObject(instance.mask(), share * Math.pow(instance.score(), POWER));
     }
 }

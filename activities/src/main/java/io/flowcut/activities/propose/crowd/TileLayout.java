@@ -34,10 +34,7 @@ record TileLayout(Box window, int rows, int columns, int step, boolean sample) {
     /** Share of the frame that is added on each side of where objects have been. */
     private static final double MARGIN = 0.05;
 
-    /**
-     * @param masks what motion found in each frame, on any grid
-     * @return empty where it found nothing
-     */
+    /** For the masks that motion found in each frame, on any grid; empty where it found nothing. */
     static Optional<TileLayout> of(List<List<FrameObject>> masks, int width, int height, double framesPerSecond) {
         List<Rle> all =
                 masks.stream().flatMap(List::stream).map(FrameObject::mask).toList();
@@ -50,12 +47,9 @@ record TileLayout(Box window, int rows, int columns, int step, boolean sample) {
         Box cells = all.stream().map(Rle::box).reduce(Box::with).orElseThrow();
         int left = (int) (((double) cells.left() / columns - MARGIN) * width);
         int top = (int) (((double) cells.top() / rows - MARGIN) * height);
-        Box window = new Box(
-                        left,
-                        top,
-                        (int) Math.ceil(((double) cells.right() / columns + MARGIN) * width) - left,
-                        (int) Math.ceil(((double) cells.bottom() / rows + MARGIN) * height) - top)
-                .within(new Box(0, 0, width, height));
+        int right = (int) Math.ceil(((double) cells.right() / columns + MARGIN) * width);
+        int bottom = (int) Math.ceil(((double) cells.bottom() / rows + MARGIN) * height);
+        Box window = Box.between(left, top, right, bottom).within(new Box(0, 0, width, height));
         int step = (int)
                 Math.max(SHORTEST_STEP, Math.min(LONGEST_STEP, Math.rint(framesPerSecond / KEY_FRAMES_PER_SECOND)));
         return Optional.of(of(window, step * PATCHES_PER_FRAME, step, false));

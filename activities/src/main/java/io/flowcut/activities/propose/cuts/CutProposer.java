@@ -9,7 +9,6 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
-import io.flowcut.activities.propose.cuts.features.FeatureExtractor;
 import io.flowcut.activities.propose.cuts.features.FeaturesStep;
 import io.flowcut.activities.propose.cuts.features.NetworkFeatures;
 import io.flowcut.activities.propose.cuts.ncut.NcutStep;
@@ -29,33 +28,38 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Proposes the normalised cuts of each frame, on the features of a network, as the paper does. */
-public final class CutProposer implements Proposer {
+/**
+ * Proposes the normalised cuts of each frame, on the features of a network, as the paper does.
+ *
+ * @param network the identity of the features
+ */
+public record CutProposer(
+        PipelineConfig config,
+        ModelRuntime runtime,
+        Segmenter segmenter,
+        String network,
+        List<ModelUse> models,
+        boolean asksWhatMoves)
+        implements Proposer {
+    /** To be raised when records change although the network and the settings do not. */
+    private static final int FEATURES_VERSION = 2;
+    /** To be raised whenever the same features give other masks. */
+    private static final int NCUT_VERSION = 5;
+
     private static final TrackingRules TRACKING = TrackingRules.EVERY_FRAME.joiningParts();
 
-    private final PipelineConfig config;
-    private final ModelRuntime runtime;
-    private final String network;
-    private final List<ModelUse> models;
-    private final boolean asksWhatMoves;
-    private final Segmenter segmenter;
-
-    private CutProposer(PipelineConfig config, ModelRuntime runtime) {
-        this.config = config;
-        this.runtime = runtime;
-        segmenter = CrfSegmenter.of(config, CrfSegmenter.Grid.TOKENS, TRACKING, runtime);
-        try (FeatureExtractor extractor = new NetworkFeatures(config.features(), runtime)) {
-            network = extractor.identity();
-            models = extractor.model().stream().toList();
-            // Where flow was estimated to one side, nobody can tell what moves from what cannot be followed.
-            asksWhatMoves = extractor.asksWhatMoves() && !FramePairing.isForwardOnly(config);
-        }
-    }
-
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        return config.plan().has(Plan.Proposer.CUTS)
-                ? Optional.of(new CutProposer(config, networks.runtime()))
-                : Optional.empty();
+        if (!config.plan().has(Plan.Proposer.CUTS)) {
+            return Optional.empty();
+        }
+        ModelRuntime runtime = networks.runtime();
+        Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.TOKENS, TRACKING, runtime);
+        try (NetworkFeatures features = new NetworkFeatures(config.features(), runtime)) {
+            List<ModelUse> models = features.model().stream().toList();
+            // Where flow was estimated to one side, nobody can tell what moves from what cannot be followed.
+            boolean asksWhatMoves = features.asksWhatMoves() && !FramePairing.isForwardOnly(config);
+            return Optional.of(new CutProposer(config, runtime, crf, features.identity(), models, asksWhatMoves));
+        }
     }
 
     @Override
@@ -69,22 +73,23 @@ public final class CutProposer implements Proposer {
     }
 
     @Override
-    public Segmenter segmenter() {
-        return segmenter;
-    }
-
-    @Override
     public TrackingRules tracking() {
         return TRACKING;
     }
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        return NcutStep.key(features(keys, chunk), config.ncut());
+        return StepKey.of("ncut", NCUT_VERSION)
+                .input(features(keys, chunk).hex())
+                .config(config.ncut());
     }
 
     private StepKey features(VideoKeys keys, FrameRange chunk) {
-        return FeaturesStep.key(asksWhatMoves ? keys.tokens(chunk) : keys.flow(chunk), config.features(), network);
+        StepKey motion = asksWhatMoves ? keys.tokens(chunk) : keys.flow(chunk);
+        return StepKey.of("features", FEATURES_VERSION)
+                .input(motion.hex())
+                .input(network)
+                .config(config.features().withoutModel());
     }
 
     private StepStats cut(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
@@ -98,8 +103,8 @@ public final class CutProposer implements Proposer {
                 keys.video(),
                 host.videos().apply(keys.video()),
                 Records.open(host.scratch(), keys.flow(frames)),
-                moving(keys, frames, host.store()),
-                () -> new NetworkFeatures(config.features(), runtime));
+                moving(keys, frames, host.store()).iterator(),
+                new NetworkFeatures(config.features(), runtime));
         return host.runner().run(features(keys, frames), frames, extracting, host.scratch(), progress);
     }
 

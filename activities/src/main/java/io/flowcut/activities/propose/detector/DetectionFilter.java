@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.detector;
 
-import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
@@ -9,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Chooses the detections that are tracked, and puts their scores on one scale for all detectors.
@@ -18,7 +19,7 @@ import java.util.Objects;
  */
 public record DetectionFilter(Map<String, String> classes, double minScore) {
     /** To be raised whenever the same detections give other objects. */
-    private static final int VERSION = 1;
+    static final int VERSION = 1;
 
     private static final KeyFrameCodec CODEC = new KeyFrameCodec();
 
@@ -33,19 +34,11 @@ public record DetectionFilter(Map<String, String> classes, double minScore) {
     /** IoU of two boxes that would get the same mask. */
     private static final double SAME_BOX = 0.85;
 
-    /** @param classes digest of the wanted classes; empty for all */
-    public static StepKey key(StepKey detections, String classes, double minScore) {
-        return StepKey.of("chosen detections", VERSION)
-                .input(detections.hex())
-                .input(classes)
-                .input("from " + minScore);
-    }
-
     /** From a record of {@code DetectStep} to one of the same form. */
     public byte[] process(byte[] record) {
-        return CODEC.encode(CODEC.decode(record)
-                .map(found ->
-                        new FrameObjects(found.frame(), found.width(), found.height(), process(found.objects()))));
+        UnaryOperator<FrameObjects> chosen =
+                found -> new FrameObjects(found.frame(), found.width(), found.height(), process(found.objects()));
+        return CODEC.encode(CODEC.decode(record).map(chosen));
     }
 
     /** @param detections the best first */
@@ -59,11 +52,9 @@ public record DetectionFilter(Map<String, String> classes, double minScore) {
                 wanted.add(new FrameObject(one.mask(), one.boxOnly(), score, one.colours(), null, name, null));
             }
         }
-        return Suppression.greedy(
-                        wanted,
-                        (better, one) -> one.boxOnly()
-                                && better.mask().box().iou(one.mask().box()) > SAME_BOX)
-                .toList();
+        BiPredicate<FrameObject, FrameObject> repeats = (better, one) ->
+                one.boxOnly() && better.mask().box().iou(one.mask().box()) > SAME_BOX;
+        return Suppression.greedy(wanted, repeats).toList();
     }
 
     private static double logOdds(double score) {

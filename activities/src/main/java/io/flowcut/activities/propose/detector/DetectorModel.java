@@ -19,6 +19,7 @@ import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A detector of the model cache, or a model that FlowCut trained, before it is loaded.
@@ -39,11 +40,8 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         Supplier<Model<Detector>> opening =
                 () -> Architectures.open(runtime, name, ModelCard.Kind.DETECTOR, Detector.class);
         try (Model<Detector> model = opening.get()) {
-            return new DetectorModel(
-                    model.card().detector().orElseThrow(),
-                    model.identity(),
-                    List.of(model.use()),
-                    () -> new Cached(opening.get()));
+            DetectorCard card = model.card().detector().orElseThrow();
+            return new DetectorModel(card, model.identity(), List.of(model.use()), () -> new Cached(opening.get()));
         }
     }
 
@@ -56,24 +54,18 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         // Its graph resizes the images, so the side in the card is not used.
         DetectorCard card = new DetectorCard(
                 summary.classes(), true, summary.finalMasks() ? CONFIDENT : PredictionConfig.DEFAULT.minScore(), 256);
-        return new DetectorModel(
-                card,
-                summary.digest() + " at full size, version 2",
-                List.of(),
-                () -> new TrainedDetector(model.open(), Detector.FLOOR, DetectorModel::named));
-    }
-
-    private static FrameObject named(FrameObject object) {
-        return object.with(null, Objects.requireNonNullElse(object.category(), ClassNames.NONE), null);
+        UnaryOperator<FrameObject> named =
+                one -> one.with(null, Objects.requireNonNullElse(one.category(), ClassNames.NONE), null);
+        Supplier<Detector> open = () -> new TrainedDetector(model.open(), Detector.FLOOR, named);
+        return new DetectorModel(card, summary.digest() + " at full size, version 2", List.of(), open);
     }
 
     private record Cached(Model<Detector> model) implements Detector {
 
         @Override
         public List<List<FrameObject>> detectAll(List<RgbImage> images) {
-            return model.run(
-                    images.size() == 1 ? "an image" : images.size() + " images",
-                    detector -> detector.detectAll(images));
+            String inputs = images.size() == 1 ? "an image" : images.size() + " images";
+            return model.run(inputs, detector -> detector.detectAll(images));
         }
 
         @Override

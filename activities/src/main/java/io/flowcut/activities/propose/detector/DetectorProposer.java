@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.DetectorClasses;
-import io.flowcut.activities.models.store.DetectorCard;
+import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.propose.api.DetectStep;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
@@ -18,63 +18,46 @@ import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
-import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Proposes what a detector finds in key frames. All its detections are stored, and the wanted ones are chosen from them. */
-public final class DetectorProposer implements Proposer {
-    private final PipelineConfig config;
-    private final DetectorModel model;
-    private final DetectorCard card;
-    private final Segmenter segmenter;
-
-    private DetectorProposer(PipelineConfig config, Networks networks) {
-        this.config = config;
-        model = DetectorModel.find(config.detector().model(), networks.runtime(), networks.trained());
-        card = model.card();
-        segmenter = card.masks()
-                ? KeyFrameSegmenter.ofMasks(networks.runtime())
-                : KeyFrameSegmenter.ofBoxes(config.outline(), networks.runtime());
-        if (config.plan().filtersDetections()
-                && config.classes().file().isEmpty()
-                && config.classes().definitions().isEmpty()) {
-            // Before the job begins, the classes are known unless they are in a file.
-            filter(ClassDefinitions.Definition.all(
-                    ClassNames.split(config.classes().names())));
-        }
-    }
-
+public record DetectorProposer(PipelineConfig config, DetectorModel model, Segmenter segmenter) implements Proposer {
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        return config.plan().has(Plan.Proposer.DETECTOR)
-                ? Optional.of(new DetectorProposer(config, networks))
-                : Optional.empty();
+        if (!config.plan().has(Plan.Proposer.DETECTOR)) {
+            return Optional.empty();
+        }
+        ModelRuntime runtime = networks.runtime();
+        DetectorModel model = DetectorModel.find(config.detector().model(), runtime, networks.trained());
+        Segmenter segmenter = model.card().masks()
+                ? KeyFrameSegmenter.ofMasks(runtime)
+                : KeyFrameSegmenter.ofBoxes(config.outline(), runtime);
+        DetectorProposer proposer = new DetectorProposer(config, model, segmenter);
+        ClassesConfig classes = config.classes();
+        if (config.plan().filtersDetections()
+                && classes.file().isEmpty()
+                && classes.definitions().isEmpty()) {
+            // Before the job begins, the classes are known unless they are in a file.
+            proposer.filter(ClassDefinitions.Definition.all(ClassNames.split(classes.names())));
+        }
+        return Optional.of(proposer);
     }
 
     @Override
     public List<Stage> stages() {
-        Stage stage = Stage.released(
-                        config.plan(),
-                        Step.DETECT,
-                        (keys, chunk) -> List.of(detections(keys, chunk), key(keys, chunk)),
-                        this::detect)
+        Stage.Results results = (keys, chunk) -> List.of(detections(keys, chunk), key(keys, chunk));
+        Stage stage = Stage.released(config.plan(), Step.DETECT, results, this::detect)
                 .using(model.uses());
-        return List.of(
-                config.plan().filtersDetections()
-                        ? stage.reading(config.detector(), config.classes())
-                        : stage.reading(config.detector()));
-    }
-
-    @Override
-    public Segmenter segmenter() {
-        return segmenter;
+        boolean filters = config.plan().filtersDetections();
+        return List.of(filters ? stage.reading(config.detector(), config.classes()) : stage.reading(config.detector()));
     }
 
     @Override
@@ -96,18 +79,17 @@ public final class DetectorProposer implements Proposer {
 
     private List<ClassDefinitions.Definition> wanted(ArtifactStore store) {
         return chosen().map(stored -> ClassDefinitions.read(store, stored).classes())
-                .orElseGet(() -> ClassDefinitions.Definition.all(card.names()));
+                .orElseGet(() -> ClassDefinitions.Definition.all(model.card().names()));
     }
 
     private DetectionFilter filter(List<ClassDefinitions.Definition> wanted) {
-        DetectorClasses.unknown(wanted, card.names(), name())
-                .filter(cause -> config.plan().proposers().size() == 1)
-                .ifPresent(cause -> {
-                    throw FlowCutException.config(
-                            "classes.names: " + cause
-                                    + ". Other classes are looked for among the objects that move if SigLIP is in the model cache, or with detector.withMotion=true");
-                });
-        return new DetectionFilter(DetectorClasses.match(wanted, card.names()), minScore());
+        Optional<String> unknown = DetectorClasses.unknown(wanted, model.card().names(), name());
+        if (unknown.isPresent() && config.plan().proposers().size() == 1) {
+            throw FlowCutException.config(
+                    "classes.names: " + unknown.get()
+                            + ". Other classes are looked for among the objects that move if SigLIP is in the model cache, or with detector.withMotion=true");
+        }
+        return new DetectionFilter(DetectorClasses.match(wanted, model.card().names()), minScore());
     }
 
     @Override
@@ -116,7 +98,8 @@ public final class DetectorProposer implements Proposer {
     }
 
     private double minScore() {
-        return config.detector().minScore() > 0 ? config.detector().minScore() : card.minScore();
+        double given = config.detector().minScore();
+        return given > 0 ? given : model.card().minScore();
     }
 
     private StepKey detections(VideoKeys keys, FrameRange chunk) {
@@ -125,17 +108,18 @@ public final class DetectorProposer implements Proposer {
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        return DetectionFilter.key(
-                detections(keys, chunk), chosen().map(ArtifactRef::sha256).orElse(""), minScore());
+        return StepKey.of("chosen detections", DetectionFilter.VERSION)
+                .input(detections(keys, chunk).hex())
+                .input(chosen().map(ArtifactRef::sha256).orElse(""))
+                .input("from " + minScore());
     }
 
     private StepStats detect(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
-        VideoInfo video = keys.video();
         ArtifactStore store = host.store();
         DetectionFilter filter = filter(wanted(store));
         StepKey detections = detections(keys, frames);
-        Supplier<DetectStep> detecting =
-                () -> DetectStep.of(video, config.detector(), host, model.open().get());
+        Supplier<DetectStep> detecting = () -> DetectStep.of(
+                keys.video(), config.detector(), host, model.open().get());
         StepStats stats = host.runner().run(detections, frames, detecting, store, progress);
         try (Records found = Records.open(store, detections)) {
             store.write(key(keys, frames).hex(), out -> {

@@ -90,13 +90,11 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
         Edge edge = new Edge();
         double distance = sum / Math.max(1, frames) + NOISE;
         if (frames < FEWEST_FRAMES) {
-            weigh(edge, (frames == 0 ? SUCCESSOR_WEIGHT : ADJACENT_WEIGHT) / distance, ADJACENT_RIGIDITY);
+            edge.weigh((frames == 0 ? SUCCESSOR_WEIGHT : ADJACENT_WEIGHT) / distance, ADJACENT_RIGIDITY);
         } else if (nearest < NEAR) {
             double changed = Math.max(0, farthest - nearest - FAST_ERROR * one.fastWay(from, end, FAST));
-            weigh(
-                    edge,
-                    1 / distance,
-                    terms.contains(Part.RIGIDITY) ? rigidity(frames, changed, distance) : ADJACENT_RIGIDITY);
+            double rigidity = terms.contains(Part.RIGIDITY) ? rigidity(frames, changed, distance) : ADJACENT_RIGIDITY;
+            edge.weigh(1 / distance, rigidity);
         }
         if (nearest < TOUCHING) {
             edge.touching = new BitSet();
@@ -116,11 +114,6 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
         return 2.2 * Math.log(frames) - 1.6 * Math.log(changed + NOISE / 2) - 1.4 * Math.log(distance) - 0.8;
     }
 
-    private static void weigh(Edge edge, double weight, double rigidity) {
-        edge.weight = (float) weight;
-        edge.rigidity = (float) (weight * rigidity);
-    }
-
     double of(Cluster one, Cluster other, Edge edge, Weights weights) {
         // The priors would let a few points cross a clear border when the fragments on their own side are full.
         boolean unlike = edge.embeddings > 0 && edge.embeddingDistance >= UNLIKE * edge.embeddings;
@@ -134,21 +127,18 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
         double together = both.cardinality();
         double shorter = Math.min(one.frames.cardinality(), other.frames.cardinality());
         double longer = Math.max(one.frames.cardinality(), other.frames.cardinality());
-        // The share of its frames in which the shorter one is away from the other: a man and the sofa that he brushes
-        // against.
+        // The share of its frames in which the shorter one is away: a man and the sofa that he brushes against.
         double separation = (together - (edge.touching == null ? 0 : edge.touching.cardinality())) / shorter;
         // What is seen only briefly beside something else is a part of it: a limb that swings too fast to be followed.
         double brevity = 1 - (weights.successive() ? together / (shorter + longer - together) : shorter / longer);
         double speed = Math.abs(Math.log((one.way / one.size + STILL) / (other.way / other.size + STILL)));
         double unfollowed = Math.min(one.points.size() / one.size, other.points.size() / other.size);
         double confidence = edge.weight / (edge.weight + PRIOR_WEIGHT);
-        return rigidity
+        double bias = weights.bias() + term(Part.BREVITY, BREVITY * brevity + weights.unfollowed() * unfollowed);
+        double measured = rigidity
                 + term(Part.APPEARANCE, APPEARANCE * appearance)
-                - term(Part.SEPARATION, SEPARATION * separation)
-                + confidence
-                        * (weights.bias()
-                                + term(Part.BREVITY, BREVITY * brevity + weights.unfollowed() * unfollowed)
-                                - term(Part.SPEED, weights.speed() * speed));
+                - term(Part.SEPARATION, SEPARATION * separation);
+        return measured + confidence * (bias - term(Part.SPEED, weights.speed() * speed));
     }
 
     private double term(Part part, double value) {

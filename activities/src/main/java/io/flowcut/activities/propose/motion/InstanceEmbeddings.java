@@ -5,22 +5,11 @@ import io.flowcut.activities.shots.FrameTokens;
 import java.util.List;
 import java.util.OptionalDouble;
 
-/** The instance embeddings under the points of a shot. All tokens of an object have the same one, as far as {@link ObjectnessNetwork} can tell. */
-public final class InstanceEmbeddings {
-    private final List<FrameTokens> shot;
-    private final int width;
-    private final int height;
-
-    /**
-     * @param shot its frames
-     * @param width of the grid that points move on
-     */
-    InstanceEmbeddings(List<FrameTokens> shot, int width, int height) {
-        this.shot = shot;
-        this.width = width;
-        this.height = height;
-    }
-
+/**
+ * The instance embeddings under the points of a shot, which move on a grid of this size. All tokens of an object have the same one, as far as
+ * {@link ObjectnessNetwork} can tell.
+ */
+public record InstanceEmbeddings(List<FrameTokens> shot, int width, int height) {
     /** The mean distance of the embeddings of two points in the frames from {@code from} to {@code end}; empty without a key frame. */
     OptionalDouble distance(Trajectory one, Trajectory other, int from, int end) {
         double sum = 0;
@@ -28,21 +17,18 @@ public final class InstanceEmbeddings {
         for (int t = from; t < end; t++) {
             FrameTokens frame = shot.get(t);
             if (frame.embeddings().length > 0) {
-                sum += distance(
-                        frame.embeddings(),
-                        under(one, t, frame.rows(), frame.columns()),
-                        under(other, t, frame.rows(), frame.columns()));
+                sum += distance(frame.embeddings(), under(one, t, frame), under(other, t, frame));
                 count++;
             }
         }
         return count == 0 ? OptionalDouble.empty() : OptionalDouble.of(sum / count);
     }
 
-    /** The place on another grid that a point is on. */
-    private int under(Trajectory point, int frame, int rows, int columns) {
-        int row = (int) ((point.y(frame) + 0.5f) * rows / height);
-        int column = (int) ((point.x(frame) + 0.5f) * columns / width);
-        return row * columns + column;
+    /** The token that a point is on. */
+    private int under(Trajectory point, int frame, FrameTokens grid) {
+        int row = (int) ((point.y(frame) + 0.5f) * grid.rows() / height);
+        int column = (int) ((point.x(frame) + 0.5f) * grid.columns() / width);
+        return row * grid.columns() + column;
     }
 
     /** The distance of the embeddings of two tokens, times how sharp they are. */

@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  * linkage on a signed graph (Bailoni et al., GASP, CVPR 2022). Not thread-safe.
  */
 final class InstanceGraph {
+    private static final Comparator<Candidate> BEST_FIRST = Comparator.comparingDouble(Candidate::affinity)
+            .reversed()
+            .thenComparingInt(Candidate::one)
+            .thenComparingInt(Candidate::other);
+
     private final List<Cluster> clusters = new ArrayList<>();
 
     /** Positive where two clusters are more likely one object than two. */
@@ -67,6 +72,11 @@ final class InstanceGraph {
         /** The affinity that it stands in the queue with. */
         private float queued;
 
+        void weigh(double share, double logOdds) {
+            weight = (float) share;
+            rigidity = (float) (share * logOdds);
+        }
+
         private Edge add(Edge other, float times) {
             weight += times * other.weight;
             rigidity += times * other.rigidity;
@@ -80,25 +90,11 @@ final class InstanceGraph {
         }
     }
 
-    private record Candidate(int one, int other, float affinity) implements Comparable<Candidate> {
-        private static final Comparator<Candidate> BEST_FIRST = Comparator.comparingDouble(Candidate::affinity)
-                .reversed()
-                .thenComparingInt(Candidate::one)
-                .thenComparingInt(Candidate::other);
-
-        @Override
-        public int compareTo(Candidate other) {
-            return BEST_FIRST.compare(this, other);
-        }
-    }
+    private record Candidate(int one, int other, float affinity) {}
 
     private InstanceGraph() {}
 
-    /**
-     * A cluster for each point.
-     *
-     * @param points in the order of their first frames
-     */
+    /** A cluster for each of the points, which are in the order of their first frames. */
     InstanceGraph(List<Trajectory> points, InstanceAffinity affinity) {
         for (Trajectory point : points) {
             Cluster cluster = newCluster();
@@ -108,10 +104,9 @@ final class InstanceGraph {
             cluster.size = point.frames();
         }
         for (int i = 0; i < points.size(); i++) {
-            for (int j = i + 1;
-                    j < points.size() && points.get(j).first() <= points.get(i).end();
-                    j++) {
-                Edge edge = affinity.edge(points.get(i), points.get(j));
+            Trajectory point = points.get(i);
+            for (int j = i + 1; j < points.size() && points.get(j).first() <= point.end(); j++) {
+                Edge edge = affinity.edge(point, points.get(j));
                 if (edge != null) {
                     connect(clusters.get(i), clusters.get(j), edge);
                 }
@@ -154,7 +149,7 @@ final class InstanceGraph {
 
     /** Merges clusters while a pair has a positive affinity. */
     void merge(Linkage linkage) {
-        PriorityQueue<Candidate> queue = new PriorityQueue<>();
+        PriorityQueue<Candidate> queue = new PriorityQueue<>(BEST_FIRST);
         // A merge also changes the affinity of edges that it does not touch; these wait for the next round.
         while (fill(queue, linkage)) {
             while (!queue.isEmpty()) {

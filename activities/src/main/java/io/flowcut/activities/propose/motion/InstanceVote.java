@@ -30,8 +30,8 @@ final class InstanceVote {
     /** The speed of a large cluster, and how long its points last, are known well enough to count more. */
     private static final Weights GROWN = new Weights(-1.5, 1.2, 3, true);
 
-    /** @param agreement its mean IoU with the most similar cluster of each run */
-    record Instance(List<Trajectory> points, double agreement) {}
+    /** Its size is the sum of the frames of its points, and its agreement the mean IoU with the most similar cluster of each run. */
+    record Instance(List<Trajectory> points, double size, double agreement) {}
 
     /** A cluster of one run. */
     private record Ballot(int run, double size) {}
@@ -47,7 +47,7 @@ final class InstanceVote {
         graph.merge((one, other, edge) -> together(one, other) - 0.5);
         graph.merge((one, other, edge) -> affinity.of(one, other, edge, GROWN));
         return graph.clusters().stream()
-                .map(cluster -> new Instance(cluster.points, agreement(cluster, ballots)))
+                .map(cluster -> new Instance(cluster.points, cluster.size, agreement(cluster, ballots)))
                 .toList();
     }
 

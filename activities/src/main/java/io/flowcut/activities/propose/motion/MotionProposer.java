@@ -28,14 +28,16 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     public static final TrackingRules TRACKING =
             TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2);
 
+    private static final int VERSION = 24;
+    /** That of 0.2.0, and of the third build of 0.1.0. */
+    private static final int RELEASED_VERSION = 20;
+
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        return config.plan().has(Plan.Proposer.MOTION)
-                ? Optional.of(new MotionProposer(
-                        config,
-                        networks.fusion(),
-                        CrfSegmenter.of(config, CrfSegmenter.Grid.FINE, TRACKING, networks.runtime()),
-                        ObjectFinder.VERSION))
-                : Optional.empty();
+        if (!config.plan().has(Plan.Proposer.MOTION)) {
+            return Optional.empty();
+        }
+        Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.FINE, TRACKING, networks.runtime());
+        return Optional.of(new MotionProposer(config, networks.fusion(), crf, VERSION));
     }
 
     @Override
@@ -45,23 +47,23 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
                         .reading(config.features(), config.instances()));
     }
 
+    /** The objects of a chunk depend on the whole video. */
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
         String network =
                 config.plan().usesObjectness() ? ShippedModel.FUSION.use().sha256() : "";
-        return ObjectFinder.key(
-                version,
-                keys.tokens(keys.wholeVideo()),
-                network,
-                config.instances().ofMotion(),
-                chunk);
+        return StepKey.of(Shots.STEP, version)
+                .input(keys.tokens(keys.wholeVideo()).hex())
+                .input(network)
+                .config(config.instances().ofMotion())
+                .frames(chunk);
     }
 
     @Override
     public Optional<Proposer> released() {
-        return version == ObjectFinder.RELEASED_VERSION
+        return version == RELEASED_VERSION
                 ? Optional.empty()
-                : Optional.of(new MotionProposer(config, fusion, segmenter, ObjectFinder.RELEASED_VERSION));
+                : Optional.of(new MotionProposer(config, fusion, segmenter, RELEASED_VERSION));
     }
 
     @Override

@@ -11,8 +11,10 @@ import java.util.Optional;
 /**
  * Covers the foreground of a shot with point trajectories (Sundaram, Brox and Keutzer, Dense Point Trajectories by GPU-accelerated Large
  * Displacement Optical Flow, ECCV 2010). A point ends where the backward flow does not lead back, and on a motion boundary.
+ *
+ * @param width of the grid of the flow
  */
-final class PointTracker {
+record PointTracker(int width, int height) {
     /** Cells between points. */
     private static final int SPACING = 2;
     /** Distance from there to back, in cells and in units of the motion, from which a point is lost. */
@@ -22,38 +24,22 @@ final class PointTracker {
 
     private static final double STEEP_SHARE = 0.5;
 
-    private final int width;
-    private final int height;
-    private final BilinearSampler place;
-
-    /** @param width of the grid of the flow */
-    PointTracker(int width, int height) {
-        this.width = width;
-        this.height = height;
-        place = new BilinearSampler(width, height);
-    }
-
-    /**
-     * The trajectories, in the order of their first frames.
-     *
-     * @param foreground by frame and cell; above 0.5 is foreground
-     */
+    /** The trajectories, in the order of their first frames, on the cells of each frame whose values are above 0.5. */
     List<Trajectory> process(float[][] foreground, List<FlowPair> flows, List<Evidence> evidence) {
         List<Trajectory> all = new ArrayList<>();
         List<Trajectory> live = new ArrayList<>();
         for (int t = 0; t < foreground.length; t++) {
-            int frame = t;
-            live = cover(live, foreground[t], t);
-            live.stream().filter(point -> point.first() == frame).forEach(all::add);
+            live = cover(live, foreground[t], t, all);
             Optional<FlowField> back = t + 1 < flows.size() ? flows.get(t + 1).backward() : Optional.empty();
             live = advance(live, flows.get(t).forward(), back, evidence.get(t).motion());
         }
         return all;
     }
 
-    /** Those points that are still on the foreground, one in each place, and new ones where there are none. */
-    private List<Trajectory> cover(List<Trajectory> live, float[] foreground, int frame) {
+    /** Those points that are still on the foreground, one in each place, and new ones where there are none, which are added to {@code all}. */
+    private List<Trajectory> cover(List<Trajectory> live, float[] foreground, int frame, List<Trajectory> all) {
         List<Trajectory> next = new ArrayList<>();
+        BilinearSampler place = new BilinearSampler(width, height);
         int across = width / SPACING + 2;
         boolean[] taken = new boolean[across * (height / SPACING + 2)];
         boolean[] covered = new boolean[taken.length];
@@ -76,7 +62,9 @@ final class PointTracker {
         for (int y = 0; y < height; y += SPACING) {
             for (int x = 0; x < width; x += SPACING) {
                 if (foreground[y * width + x] > 0.5f && !covered[y / SPACING * across + x / SPACING]) {
-                    next.add(new Trajectory(frame, x, y));
+                    Trajectory point = new Trajectory(frame, x, y);
+                    next.add(point);
+                    all.add(point);
                 }
             }
         }
@@ -92,6 +80,8 @@ final class PointTracker {
         }
         float[] there = forward.get().vectors();
         float[] back = backward.get().vectors();
+        float[] motion = own.orElseThrow().vectors();
+        BilinearSampler place = new BilinearSampler(width, height);
         List<Trajectory> kept = new ArrayList<>();
         for (Trajectory point : live) {
             float x = point.x(point.end());
@@ -100,9 +90,7 @@ final class PointTracker {
             float dx = place.value(there, 2, 0);
             float dy = place.value(there, 2, 1);
             int cell = Math.round(y) * width + Math.round(x);
-            float speed = own.map(FlowField::vectors)
-                    .map(motion -> (float) FlowField.length(motion[2 * cell], motion[2 * cell + 1]))
-                    .orElse(0f);
+            float speed = (float) FlowField.length(motion[2 * cell], motion[2 * cell + 1]);
             point.advance(dx, dy, speed);
             place.moveTo(x + dx, y + dy);
             double off = FlowField.length(dx + place.value(back, 2, 0), dy + place.value(back, 2, 1));
@@ -123,9 +111,8 @@ final class PointTracker {
         };
         double steepest = 0;
         for (int other : beside) {
-            steepest = Math.max(
-                    steepest,
-                    Math.abs(flow[2 * cell] - flow[2 * other]) + Math.abs(flow[2 * cell + 1] - flow[2 * other + 1]));
+            float across = Math.abs(flow[2 * cell] - flow[2 * other]);
+            steepest = Math.max(steepest, across + Math.abs(flow[2 * cell + 1] - flow[2 * other + 1]));
         }
         return steepest > STEEP + STEEP_SHARE * speed;
     }

@@ -8,9 +8,4 @@ public interface FeatureExtractor extends FrameMethod {
 
     /** The features of each of several frames of the same size; the flow's are zero where a frame has no flow. */
     List<FrameFeatures> extractAll(List<FrameContext> contexts);
-
-    /** Whether this wants to know what moves by more than the flow of a frame. */
-    default boolean asksWhatMoves() {
-        return false;
-    }
 }

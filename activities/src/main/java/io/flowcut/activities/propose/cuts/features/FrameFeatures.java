@@ -18,11 +18,8 @@ public record FrameFeatures(int rows, int columns, float[] rgb, float[] flow, fl
 
     public FrameFeatures {
         int tokens = rows * columns;
-        if (rows < 1
-                || columns < 1
-                || rgb.length % tokens != 0
-                || flow.length % tokens != 0
-                || motion.length != tokens) {
+        boolean isGrid = rows >= 1 && columns >= 1;
+        if (!isGrid || rgb.length % tokens != 0 || flow.length % tokens != 0 || motion.length != tokens) {
             throw new IllegalArgumentException("features do not fit a grid of " + rows + "x" + columns);
         }
     }
@@ -78,12 +75,9 @@ public record FrameFeatures(int rows, int columns, float[] rgb, float[] flow, fl
             throw malformed(buffer.remaining() + " bytes for " + (long) values + " numbers");
         }
         int tokens = rows * columns;
-        return new FrameFeatures(
-                rows,
-                columns,
-                HalfFloat.read(buffer, tokens * rgb),
-                HalfFloat.read(buffer, tokens * flow),
-                HalfFloat.read(buffer, tokens));
+        float[] ofImage = HalfFloat.read(buffer, tokens * rgb);
+        float[] ofFlow = HalfFloat.read(buffer, tokens * flow);
+        return new FrameFeatures(rows, columns, ofImage, ofFlow, HalfFloat.read(buffer, tokens));
     }
 
     private static FlowCutException malformed(String cause) {

@@ -2,6 +2,7 @@ package io.flowcut.activities.propose.cuts.features;
 
 import io.flowcut.activities.flow.FlowColourWheel;
 import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
@@ -53,9 +54,6 @@ public final class NetworkFeatures implements FeatureExtractor {
 
     @Override
     public List<FrameFeatures> extractAll(List<FrameContext> contexts) {
-        if (contexts.isEmpty()) {
-            return List.of();
-        }
         RgbImage first = contexts.get(0).frame();
         int rows = network.grid().rows(first);
         int columns = network.grid().columns(first);
@@ -64,7 +62,10 @@ public final class NetworkFeatures implements FeatureExtractor {
         for (FrameContext context : contexts) {
             wanted.add(context.frame());
             if (drawn) {
-                flow(context).map(FlowColourWheel::render).ifPresent(wanted::add);
+                FlowPair flow = context.flow();
+                flow.forward()
+                        .or(() -> flow.backward().map(NetworkFeatures::reversed))
+                        .ifPresent(field -> wanted.add(FlowColourWheel.render(field)));
             }
         }
         Iterator<float[]> keys = network.run(wanted).iterator();
@@ -94,10 +95,6 @@ public final class NetworkFeatures implements FeatureExtractor {
         return context.flow().isEmpty() ? new float[rows * columns] : ResidualMotion.of(context.flow(), rows, columns);
     }
 
-    private static Optional<FlowField> flow(FrameContext context) {
-        return context.flow().forward().or(() -> context.flow().backward().map(NetworkFeatures::reversed));
-    }
-
     private static FlowField reversed(FlowField field) {
         float[] vectors = new float[field.vectors().length];
         for (int i = 0; i < vectors.length; i++) {
@@ -111,7 +108,7 @@ public final class NetworkFeatures implements FeatureExtractor {
         return network.batch(width, height);
     }
 
-    @Override
+    /** Whether it wants to know what moves by more than the flow of a frame. */
     public boolean asksWhatMoves() {
         return model.card().alike();
     }

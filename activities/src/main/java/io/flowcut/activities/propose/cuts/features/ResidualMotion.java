@@ -6,7 +6,6 @@ import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import java.util.Arrays;
-import java.util.Optional;
 
 /**
  * How surely each token of a frame moves against the camera. Motion that shows to one side of the frame only is noise or
@@ -30,16 +29,12 @@ final class ResidualMotion {
 
     private ResidualMotion() {}
 
-    /**
-     * @param flow to one side at least
-     * @return a number from 0 to 1 for each token of a grid laid over the frame
-     */
+    /** A number from 0 to 1 for each token of a grid laid over the frame, from flow to one side at least. */
     static float[] of(FlowPair flow, int rows, int columns) {
-        Optional<FlowField> other = flow.forward().isPresent() ? flow.backward() : Optional.empty();
         FlowField one = flow.any().orElseThrow();
         float[] residual = residual(one);
-        if (other.isPresent()) {
-            float[] second = residual(other.get());
+        if (flow.forward().isPresent() && flow.backward().isPresent()) {
+            float[] second = residual(flow.backward().get());
             for (int i = 0; i < residual.length; i++) {
                 residual[i] = (float) Math.sqrt((double) residual[i] * second[i]);
             }

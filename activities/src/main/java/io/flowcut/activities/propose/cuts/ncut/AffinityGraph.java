@@ -2,6 +2,7 @@ package io.flowcut.activities.propose.cuts.ncut;
 
 import io.flowcut.workflows.config.NcutConfig;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * The thresholded affinity graph W of one frame: W_ij = 1 where the affinity of tokens i and j exceeds tau, else eps,
@@ -20,7 +21,7 @@ final class AffinityGraph {
     private final long[] bits;
     private final double eps;
     private final boolean zeroJoins;
-    private final byte[] masked;
+    private final BitSet masked = new BitSet();
     private final int[] edges;
     private final double[] visible;
 
@@ -35,7 +36,6 @@ final class AffinityGraph {
         this.bits = bits;
         this.eps = eps;
         this.zeroJoins = zeroJoins;
-        this.masked = new byte[tokens];
         this.edges = new int[tokens];
         this.visible = new double[words * 64];
         countEdges();
@@ -59,38 +59,21 @@ final class AffinityGraph {
     /** Masks the marked tokens, beside those that were masked before. */
     void mask(byte[] marked) {
         for (int i = 0; i < tokens; i++) {
-            masked[i] |= marked[i];
+            masked.set(i, masked.get(i) || marked[i] != 0);
         }
         countEdges();
     }
 
     private void countEdges() {
-        int maskedTokens = 0;
-        for (byte m : masked) {
-            maskedTokens += m;
-        }
-        int base = zeroJoins ? maskedTokens : 0;
-        Arrays.fill(edges, base);
+        Arrays.fill(edges, zeroJoins ? masked.cardinality() : 0);
+        long[] hidden = Arrays.copyOf(masked.toLongArray(), words);
         for (int w = 0; w < words; w++) {
-            long seen = ~word(masked, w);
             int at = w * words * 64;
             for (int i = 0; i < tokens; i++) {
-                edges[i] += Long.bitCount(bits[at + i] & seen);
+                edges[i] += Long.bitCount(bits[at + i] & ~hidden[w]);
             }
         }
-        for (int i = 0; i < tokens; i++) {
-            if (masked[i] != 0) {
-                edges[i] = zeroJoins ? tokens : 0;
-            }
-        }
-    }
-
-    private static long word(byte[] marked, int w) {
-        long word = 0;
-        for (int j = w * 64; j < Math.min(marked.length, w * 64 + 64); j++) {
-            word |= (long) marked[j] << j;
-        }
-        return word;
+        masked.stream().forEach(i -> edges[i] = zeroJoins ? tokens : 0);
     }
 
     /** y = W x = eps * sum(x) + (1 - eps) * B x with the bits B, masks applied. */
@@ -99,7 +82,7 @@ final class AffinityGraph {
         double maskedSum = 0;
         for (int j = 0; j < tokens; j++) {
             sum += x[j];
-            boolean hidden = masked[j] != 0;
+            boolean hidden = masked.get(j);
             maskedSum += hidden ? x[j] : 0;
             visible[j] = hidden ? 0 : x[j];
         }
@@ -107,7 +90,7 @@ final class AffinityGraph {
         double joinedSum = zeroJoins ? maskedSum : 0;
         double maskedRow = eps * sum + (zeroJoins ? (1 - eps) * sum : 0);
         for (int i = 0; i < tokens; i++) {
-            y[i] = masked[i] != 0 ? maskedRow : eps * sum + (1 - eps) * (y[i] + joinedSum);
+            y[i] = masked.get(i) ? maskedRow : eps * sum + (1 - eps) * (y[i] + joinedSum);
         }
     }
 

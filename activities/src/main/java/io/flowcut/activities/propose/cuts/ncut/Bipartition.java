@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.cuts.ncut;
 
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.PlaneFilter;
 import java.util.Arrays;
 
@@ -32,21 +33,12 @@ record Bipartition(byte[] foreground, boolean complemented, int seed, byte[] com
         int end = x.length;
         int corners = foreground[0] + foreground[columns - 1] + foreground[end - columns] + foreground[end - 1];
         boolean complemented = corners >= 3 || foreground[largestMagnitude] == 0;
-        if (complemented) {
-            for (int i = 0; i < end; i++) {
-                foreground[i] ^= 1;
-            }
+        for (int i = 0; complemented && i < end; i++) {
+            foreground[i] ^= 1;
         }
         int seed = complemented ? smallest : largest;
-        return new Bipartition(foreground, complemented, seed, component(foreground, rows, columns, seed));
-    }
-
-    private static byte[] component(byte[] foreground, int rows, int columns, int seed) {
-        byte[] component = new byte[foreground.length];
         int[] regions = PlaneFilter.regions(foreground, columns, rows);
-        for (int i = 0; i < regions.length; i++) {
-            component[i] = (byte) (regions[i] > 0 && regions[i] == regions[seed] ? 1 : 0);
-        }
-        return component;
+        Plane component = Plane.empty(columns, rows).where(i -> regions[i] > 0 && regions[i] == regions[seed]);
+        return new Bipartition(foreground, complemented, seed, component.values());
     }
 }

@@ -2,6 +2,9 @@ package io.flowcut.activities.propose.cuts.ncut;
 
 import io.flowcut.activities.base.random.SeededRandom;
 import java.util.Arrays;
+import org.bytedeco.javacpp.DoublePointer;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.opencv_core.Mat;
 
 /**
  * Second smallest eigenvector of the generalised problem (D - W) x = lambda D x of an affinity graph.
@@ -47,23 +50,42 @@ final class LanczosEigensolver {
      */
     record Eigenvector(double[] values, double eigenvalue, int products, boolean converged) {}
 
+    /** The eigenvalues of the small projected matrix, the largest first, and its unit eigenvectors, one after the other. */
+    private record Ritz(double[] values, double[] vectors) {
+        static Ritz of(double[][] matrix, int size) {
+            Ritz ritz = new Ritz(new double[size], new double[size * size]);
+            double[] leading = new double[size * size];
+            Arrays.setAll(leading, i -> matrix[i / size][i % size]);
+            try (DoublePointer data = new DoublePointer(leading);
+                    Mat projected = new Mat(size, size, opencv_core.CV_64F, data);
+                    Mat values = new Mat();
+                    Mat vectors = new Mat()) {
+                opencv_core.eigen(projected, values, vectors);
+                new DoublePointer(values.data()).get(ritz.values);
+                new DoublePointer(vectors.data()).get(ritz.vectors);
+            }
+            return ritz;
+        }
+
+        double entry(int row, int rank) {
+            return vectors[rank * values.length + row];
+        }
+    }
+
+    private final AffinityGraph graph;
     private final int tokens;
     private final int capacity;
     private final double[][] basis;
     private final double[][] projected;
-    private final ProjectedEigensolver ritz = new ProjectedEigensolver();
     private final double[] scale;
     private final double[] first;
     private final double[] scaled;
     private final double[] next;
     private int products;
 
-    /** @param tokens number of tokens of the graphs to solve, at least 2 */
-    LanczosEigensolver(int tokens) {
-        if (tokens < 2) {
-            throw new IllegalArgumentException("a graph of " + tokens + " tokens cannot be cut");
-        }
-        this.tokens = tokens;
+    private LanczosEigensolver(AffinityGraph graph) {
+        this.graph = graph;
+        tokens = graph.tokens();
         // The space without the deflated vector has N - 1 dimensions.
         capacity = Math.min(BASIS, tokens - 1);
         basis = new double[capacity + 1][tokens];
@@ -72,54 +94,46 @@ final class LanczosEigensolver {
         first = new double[tokens];
         scaled = new double[tokens];
         next = new double[tokens];
+        double sum = 0;
+        for (int i = 0; i < tokens; i++) {
+            first[i] = Math.sqrt(graph.degree(i));
+            scale[i] = 1 / first[i];
+            sum += graph.degree(i);
+        }
+        multiply(first, 1 / Math.sqrt(sum));
     }
 
-    /** @param near x of an earlier cut of the graph, to start from; all zero for the fixed start vector */
-    Eigenvector process(AffinityGraph graph, double[] near) {
-        prepare(graph);
+    /**
+     * @param graph of at least 2 tokens
+     * @param near x of an earlier cut of the graph, to start from; all zero for the fixed start vector
+     */
+    static Eigenvector solve(AffinityGraph graph, double[] near) {
+        return new LanczosEigensolver(graph).iterate(near);
+    }
+
+    private Eigenvector iterate(double[] near) {
         start(near);
-        clear();
-        products = 0;
         int size = 0;
         while (true) {
-            double coupling = extend(graph, size);
+            double coupling = extend(size);
             size++;
             boolean whole = coupling <= INVARIANT || size == tokens - 1;
             boolean check = size >= FIRST_CHECK && (size - FIRST_CHECK) % CHECK_EVERY == 0;
             if (!whole && !check && size < capacity) {
                 continue;
             }
-            ritz.process(projected, size);
+            Ritz ritz = Ritz.of(projected, size);
             double residual = coupling * Math.abs(ritz.entry(size - 1, 0));
-            boolean converged = whole || resolved(size, residual);
+            double gap = size > 1 ? ritz.values[0] - ritz.values[1] : 1;
+            double allowed = Math.min(TOLERANCE * gap, SMALL_TOLERANCE * (1 - ritz.values[0]));
+            boolean converged = whole || residual <= Math.max(FLOOR, allowed);
             if (converged || products >= MAX_PRODUCTS) {
-                return result(graph, size, converged);
+                return result(ritz, converged);
             }
             if (size == capacity) {
-                size = restart(size, coupling);
+                size = restart(ritz, size, coupling);
             }
         }
-    }
-
-    private void prepare(AffinityGraph graph) {
-        if (graph.tokens() != tokens) {
-            throw new IllegalArgumentException("a graph of " + graph.tokens() + " tokens, not " + tokens);
-        }
-        double sum = 0;
-        for (int i = 0; i < tokens; i++) {
-            double degree = graph.degree(i);
-            scale[i] = 1 / Math.sqrt(degree);
-            first[i] = Math.sqrt(degree);
-            sum += degree;
-        }
-        multiply(first, 1 / Math.sqrt(sum));
-    }
-
-    /** Whether the first Ritz vector is as near to the eigenvector as it must be. */
-    private boolean resolved(int size, double residual) {
-        double gap = size > 1 ? ritz.value(0) - ritz.value(1) : 1;
-        double allowed = Math.min(TOLERANCE * gap, SMALL_TOLERANCE * (1 - ritz.value(0)));
-        return residual <= Math.max(FLOOR, allowed);
     }
 
     private void start(double[] near) {
@@ -140,8 +154,8 @@ final class LanczosEigensolver {
     }
 
     /** One Lanczos step from basis vector j: fills column j of the projected matrix and basis vector j + 1. */
-    private double extend(AffinityGraph graph, int j) {
-        apply(graph, basis[j], next);
+    private double extend(int j) {
+        apply(basis[j]);
         double before = Math.sqrt(dot(next, next));
         projected[j][j] = orthogonalise(j);
         double norm = Math.sqrt(dot(next, next));
@@ -153,9 +167,8 @@ final class LanczosEigensolver {
         if (norm <= INVARIANT) {
             return norm;
         }
-        double[] target = basis[j + 1];
         for (int i = 0; i < tokens; i++) {
-            target[i] = next[i] / norm;
+            basis[j + 1][i] = next[i] / norm;
         }
         if (j + 1 < capacity) {
             projected[j][j + 1] = norm;
@@ -176,30 +189,30 @@ final class LanczosEigensolver {
         return along;
     }
 
-    /** y = M z. */
-    private void apply(AffinityGraph graph, double[] z, double[] y) {
+    /** next = M z. */
+    private void apply(double[] z) {
         for (int i = 0; i < tokens; i++) {
             scaled[i] = z[i] * scale[i];
         }
-        graph.multiply(scaled, y);
+        graph.multiply(scaled, next);
         for (int i = 0; i < tokens; i++) {
-            y[i] *= scale[i];
+            next[i] *= scale[i];
         }
         products++;
     }
 
     /** Keeps the leading Ritz vectors and the last basis vector; returns the new size of the projected matrix. */
-    private int restart(int size, double coupling) {
+    private int restart(Ritz ritz, int size, double coupling) {
         int kept = Math.min(KEPT, size - 1);
         double[][] leading = new double[kept][];
-        for (int r = 0; r < kept; r++) {
-            leading[r] = combine(size, r);
-        }
+        Arrays.setAll(leading, rank -> combine(ritz, rank));
         double[] last = basis[size];
-        clear();
+        for (double[] row : projected) {
+            Arrays.fill(row, 0);
+        }
         for (int r = 0; r < kept; r++) {
             basis[r] = leading[r];
-            projected[r][r] = ritz.value(r);
+            projected[r][r] = ritz.values[r];
             double arrow = coupling * ritz.entry(size - 1, r);
             projected[r][kept] = arrow;
             projected[kept][r] = arrow;
@@ -209,28 +222,21 @@ final class LanczosEigensolver {
         return kept;
     }
 
-    /** A restart fills entries off the three diagonals, which later steps and later graphs do not overwrite. */
-    private void clear() {
-        for (double[] row : projected) {
-            Arrays.fill(row, 0);
-        }
-    }
-
-    private double[] combine(int size, int rank) {
+    private double[] combine(Ritz ritz, int rank) {
         double[] sum = new double[tokens];
-        for (int b = 0; b < size; b++) {
+        for (int b = 0; b < ritz.values.length; b++) {
             subtract(sum, basis[b], -ritz.entry(b, rank));
         }
         return sum;
     }
 
-    private Eigenvector result(AffinityGraph graph, int size, boolean converged) {
-        double mu = ritz.value(0);
-        double[] z = combine(size, 0);
+    private Eigenvector result(Ritz ritz, boolean converged) {
+        double mu = ritz.values[0];
+        double[] z = combine(ritz, 0);
         if (mu > POLISH_FROM) {
             // One product more makes the entries of tokens with equal rows of W equal to the last bit, so that ties of
             // the largest entry are ties indeed.
-            apply(graph, z, next);
+            apply(z);
             subtract(next, first, dot(next, first));
             System.arraycopy(next, 0, z, 0, tokens);
         }

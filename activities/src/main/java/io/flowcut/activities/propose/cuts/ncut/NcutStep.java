@@ -2,7 +2,6 @@ package io.flowcut.activities.propose.cuts.ncut;
 
 import io.flowcut.activities.base.step.FrameStep;
 import io.flowcut.activities.base.step.Records;
-import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.propose.cuts.features.FrameFeatures;
 import io.flowcut.workflows.config.NcutConfig;
@@ -11,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Token masks of each frame, cut from its features. */
 public final class NcutStep implements FrameStep<byte[]> {
-    /** To be raised whenever the same features give other masks. */
-    private static final int VERSION = 5;
     /** Bytes for each feature of a token: as read, weighted, and as OpenBLAS takes it, 4 each; and the record. */
     private static final long BYTES_PER_FEATURE = 14;
     /** Bytes a token for the vectors of the eigensolver and for masks. */
@@ -31,19 +28,6 @@ public final class NcutStep implements FrameStep<byte[]> {
     public NcutStep(Records features, NcutConfig config) {
         this.features = features;
         cut = new NormalizedCut(config);
-    }
-
-    private static long bytes(FrameFeatures frame) {
-        long tokens = frame.tokens();
-        return BYTES_PER_FRAME
-                + BYTES_PER_FEATURE * (frame.rgb().length + frame.flow().length)
-                + BYTES_PER_TOKEN * tokens
-                + tokens * tokens / Byte.SIZE;
-    }
-
-    /** The key of the token masks of a chunk whose features have this key. */
-    public static StepKey key(StepKey features, NcutConfig config) {
-        return StepKey.of("ncut", VERSION).input(features.hex()).config(config);
     }
 
     @Override
@@ -65,7 +49,13 @@ public final class NcutStep implements FrameStep<byte[]> {
     public long bytes() {
         if (bytes == 0) {
             next = features.next();
-            bytes = bytes(FrameFeatures.decode(next));
+            FrameFeatures frame = FrameFeatures.decode(next);
+            long tokens = frame.tokens();
+            long values = (long) frame.rgb().length + frame.flow().length;
+            bytes = BYTES_PER_FRAME
+                    + BYTES_PER_FEATURE * values
+                    + BYTES_PER_TOKEN * tokens
+                    + tokens * tokens / Byte.SIZE;
         }
         return bytes;
     }

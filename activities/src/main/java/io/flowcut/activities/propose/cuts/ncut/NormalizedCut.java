@@ -35,7 +35,6 @@ public record NormalizedCut(NcutConfig config) {
         if (tokens < 2) {
             return List.of();
         }
-        LanczosEigensolver solver = new LanczosEigensolver(tokens);
         TokenFeatures features = TokenFeatures.of(frame, config.alpha());
         AffinityGraph graph = AffinityGraph.of(features, config);
         MaskScore score = new MaskScore(frame, features);
@@ -45,7 +44,7 @@ public record NormalizedCut(NcutConfig config) {
         // Each cut starts from the vector of the one before.
         double[] near = new double[tokens];
         while (components.size() < config.maxMasks()) {
-            Eigenvector eigenvector = solver.process(graph, near);
+            Eigenvector eigenvector = LanczosEigensolver.solve(graph, near);
             solved.accept(eigenvector);
             near = eigenvector.values();
             byte[] component =
@@ -54,19 +53,13 @@ public record NormalizedCut(NcutConfig config) {
             if (!components.isEmpty() && isLast(whole, components, tokens)) {
                 break;
             }
+            Rle rest = whole.without(components);
             components.add(whole);
-            byte[] rest = new byte[tokens];
-            for (int i = 0; i < tokens; i++) {
-                rest[i] = (byte) (component[i] & ~covered[i]);
+            if (rest.area() > 0) {
+                masks.add(new FrameObject(
+                        rest, score.of(rest.decode().pixels(), component, covered, eigenvector.eigenvalue())));
             }
-            BinaryMask mask = new BinaryMask(frame.columns(), frame.rows(), rest);
-            if (mask.area() > 0) {
-                double value = score.of(rest, component, covered, eigenvector.eigenvalue());
-                masks.add(new FrameObject(Rle.encode(mask), value));
-            }
-            for (int i = 0; i < tokens; i++) {
-                covered[i] |= component[i];
-            }
+            whole.paint(covered, (byte) 1);
             graph.mask(component);
         }
         return masks;

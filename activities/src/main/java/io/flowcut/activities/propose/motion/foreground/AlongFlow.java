@@ -20,37 +20,31 @@ final class AlongFlow {
 
     private final int cells;
     /** From each frame to the one before, and to the next. */
-    private final List<Optional<Correspondence>> back = new ArrayList<>();
+    private final List<Correspondence> back = new ArrayList<>();
 
-    private final List<Optional<Correspondence>> on = new ArrayList<>();
+    private final List<Correspondence> on = new ArrayList<>();
 
     /** @param flows of each frame of the shot, on the coarse grid */
     AlongFlow(List<FlowPair> flows) {
         FlowField grid = flows.get(0).forward().orElseThrow();
         cells = grid.width() * grid.height();
-        back.add(Optional.empty());
+        Correspondence untrusted = new Correspondence(grid, new float[cells]);
+        back.add(untrusted);
         for (int t = 1; t < flows.size(); t++) {
             Optional<FlowField> forward = flows.get(t - 1).forward();
             Optional<FlowField> backward = flows.get(t).backward();
-            on.add(way(forward, backward));
-            back.add(way(backward, forward));
+            boolean known = forward.isPresent() && backward.isPresent();
+            on.add(known ? Correspondence.of(forward.get(), backward.get(), FLOW_NOISE) : untrusted);
+            back.add(known ? Correspondence.of(backward.get(), forward.get(), FLOW_NOISE) : untrusted);
         }
-        on.add(Optional.empty());
-    }
-
-    private static Optional<Correspondence> way(Optional<FlowField> there, Optional<FlowField> back) {
-        return there.flatMap(one -> back.map(other -> Correspondence.of(one, other, FLOW_NOISE)));
+        on.add(untrusted);
     }
 
     /** How surely each cell of a frame can be followed to one of those beside it, from 0 to 1. */
     float[] followed(int frame) {
         float[] followed = new float[cells];
-        for (List<Optional<Correspondence>> side : List.of(back, on)) {
-            side.get(frame).map(Correspondence::trust).ifPresent(trust -> {
-                for (int i = 0; i < cells; i++) {
-                    followed[i] = Math.max(followed[i], trust[i]);
-                }
-            });
+        for (int i = 0; i < cells; i++) {
+            followed[i] = Math.max(back.get(frame).trust()[i], on.get(frame).trust()[i]);
         }
         return followed;
     }
@@ -68,10 +62,12 @@ final class AlongFlow {
         for (int step : new int[] {1, -1}) {
             float[] carried = new float[2 * cells];
             for (int t = step > 0 ? 0 : sums.length - 1; t >= 0 && t < sums.length; t += step) {
-                carried = fetch((step > 0 ? back : on).get(t), carried, fading);
+                Correspondence way = (step > 0 ? back : on).get(t);
+                carried = way.fetch(carried, 2);
                 float[] here = said.apply(t);
                 for (int i = 0; i < carried.length; i++) {
                     float word = here.length == 0 ? 0 : i % 2 == 0 ? 2 * here[i / 2] - 1 : 1;
+                    carried[i] *= fading * way.trust()[i / 2];
                     sums[t][i] += carried[i] + own * word / 2;
                     carried[i] += word;
                 }
@@ -85,16 +81,5 @@ final class AlongFlow {
             sums[t] = mean;
         }
         return sums;
-    }
-
-    private static float[] fetch(Optional<Correspondence> way, float[] there, float fading) {
-        if (way.isEmpty()) {
-            return new float[there.length];
-        }
-        float[] fetched = way.get().fetch(there, 2);
-        for (int i = 0; i < fetched.length; i++) {
-            fetched[i] *= fading * way.get().trust()[i / 2];
-        }
-        return fetched;
     }
 }

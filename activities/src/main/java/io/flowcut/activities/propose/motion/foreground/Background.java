@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.motion.foreground;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.image.PlaneFilter;
@@ -8,11 +9,9 @@ import io.flowcut.activities.propose.motion.foreground.MotionEvidence.Evidence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the outlines of objects by what is behind them. The camera's motion lays the images of a shot over each other. Where
@@ -49,9 +48,10 @@ public final class Background {
         }
     }
 
-    private final int width;
-    private final int height;
-    private final List<byte[]> pictures = new ArrayList<>();
+    public final int width;
+    public final int height;
+    /** The images of the shot in Lab, 3 bytes a pixel. */
+    final List<byte[]> pictures = new ArrayList<>();
     /** Of every sixth image the least and the greatest values around each pixel: the camera is not known to a pixel. */
     private final List<byte[]> least = new ArrayList<>();
 
@@ -94,50 +94,39 @@ public final class Background {
      * @return what was added to each pixel, before it was held between 0 and 1
      */
     float[][] process(float[][] objects, List<Evidence> evidence, FlowField grid) {
-        @Nullable Homography[][] ways = ways(evidence);
         Likenesses[] now = IntStream.range(0, objects.length)
                 .parallel()
-                .mapToObj(t ->
-                        compare(ways[t], objects, grid, (i, key, place) -> likeness(pictures.get(t), i, key, place)))
+                .mapToObj(t -> compare(t, objects, evidence, grid, (i, key, place) -> likeness(t, i, key, place)))
                 .toArray(Likenesses[]::new);
         Likeness usual = (i, key, place) -> now[key * EVERY].likeness()[place];
         float[][] changes = IntStream.range(0, now.length)
                 .parallel()
-                .mapToObj(t -> change(now[t], compare(ways[t], objects, grid, usual)))
+                .mapToObj(t -> change(now[t], compare(t, objects, evidence, grid, usual)))
                 .toArray(float[][]::new);
         for (int t = 0; t < objects.length; t++) {
-            float[] change = changes[t];
-            for (int i = 0; i < change.length; i++) {
-                objects[t][i] = Math.min(1, Math.max(0, objects[t][i] + change[i]));
+            for (int i = 0; i < changes[t].length; i++) {
+                objects[t][i] = Math.min(1, Math.max(0, objects[t][i] + changes[t][i]));
             }
         }
         return changes;
     }
 
-    /** The images of the shot in Lab, 3 bytes a pixel. */
-    List<byte[]> pictures() {
-        return pictures;
+    /** How a frame differs from another one that the camera's motion lays over it, in levels of a channel; empty as {@link #steps} is. */
+    Optional<float[]> difference(int frame, int other, List<Evidence> evidence, FlowField grid) {
+        return steps(frame, other, evidence).map(steps -> {
+            Homography way = steps.stream().reduce(Homography.IDENTITY, (sofar, next) -> next.after(sofar));
+            Homography map = new Homography(new double[] {1, 0, -0.5, 0, 1, -0.5, 0, 0, 1}).after(inPixels(way, grid));
+            return PlaneFilter.difference(pictures.get(frame), pictures.get(other), map.values(), width, height);
+        });
     }
 
-    /**
-     * How a frame differs from another one that the camera's motion lays over it, in levels of a channel.
-     *
-     * @return empty where there is no such frame, or the camera's way to it is not known
-     */
-    Optional<float[]> difference(int frame, int other, List<Evidence> evidence, FlowField grid) {
-        if (other < 0 || other >= pictures.size()) {
-            return Optional.empty();
+    /** The camera's motions from one frame to another; empty where there is no such frame, or one of them is not known. */
+    private static Optional<List<Homography>> steps(int from, int to, List<Evidence> evidence) {
+        List<Homography> steps = new ArrayList<>();
+        for (int t = from; t != to && to >= 0 && to < evidence.size(); t += Integer.signum(to - from)) {
+            (to > from ? evidence.get(t).next() : evidence.get(t).last()).ifPresent(steps::add);
         }
-        Optional<Homography> way = Optional.of(Homography.IDENTITY);
-        for (int t = frame; t != other; t += Integer.signum(other - frame)) {
-            Optional<Homography> step =
-                    other > frame ? evidence.get(t).next() : evidence.get(t).last();
-            way = way.flatMap(sofar -> step.map(next -> next.after(sofar)));
-        }
-        return way.map(known ->
-                        new Homography(new double[] {1, 0, -0.5, 0, 1, -0.5, 0, 0, 1}).after(inPixels(known, grid)))
-                .map(map ->
-                        PlaneFilter.difference(pictures.get(frame), pictures.get(other), map.values(), width, height));
+        return steps.size() == Math.abs(to - from) ? Optional.of(steps) : Optional.empty();
     }
 
     /** What the appearance of the pixels adds to an object, by how alike their places are now and usually. */
@@ -151,43 +140,20 @@ public final class Background {
         return change;
     }
 
-    /** The camera's motion from each frame to every other sixth one that is near enough. */
-    private @Nullable Homography[][] ways(List<Evidence> evidence) {
-        @Nullable Homography[][] ways = new @Nullable Homography[evidence.size()][least.size()];
-        for (int key = 0; key < least.size(); key++) {
-            walk(ways, key, -1, evidence, Evidence::next);
-            walk(ways, key, 1, evidence, Evidence::last);
-        }
-        return ways;
-    }
-
-    private static void walk(
-            @Nullable Homography[][] ways,
-            int key,
-            int step,
-            List<Evidence> evidence,
-            Function<Evidence, Optional<Homography>> camera) {
-        Homography way = Homography.IDENTITY;
-        for (int t = key * EVERY + step; t >= 0 && t < ways.length && Math.abs(t - key * EVERY) <= REACH; t += step) {
-            Optional<Homography> motion = camera.apply(evidence.get(t));
-            if (motion.isEmpty()) {
-                return;
-            }
-            way = way.after(motion.get());
-            ways[t][key] = way;
-        }
-    }
-
-    private Likenesses compare(@Nullable Homography[] ways, float[][] objects, FlowField grid, Likeness likeness) {
+    /** Compares a frame with every other sixth one that is near enough. */
+    private Likenesses compare(
+            int frame, float[][] objects, List<Evidence> evidence, FlowField grid, Likeness likeness) {
         float[] sum = new float[width * height];
         float[] ground = new float[width * height];
         int seen = 0;
-        for (int key = 0; key < ways.length; key++) {
-            Homography way = ways[key];
-            if (way == null) {
+        for (int key = 0; key < least.size(); key++) {
+            boolean near = key * EVERY != frame && Math.abs(key * EVERY - frame) <= REACH;
+            Optional<List<Homography>> steps = near ? steps(frame, key * EVERY, evidence) : Optional.empty();
+            if (steps.isEmpty()) {
                 continue;
             }
             seen++;
+            Homography way = Lists.reverse(steps.get()).stream().reduce(Homography.IDENTITY, Homography::after);
             float[] there = objects[key * EVERY];
             int[] places = places(way, grid);
             for (int i = 0; i < places.length; i++) {
@@ -206,7 +172,8 @@ public final class Background {
         return new Likenesses(sum, ground);
     }
 
-    private float likeness(byte[] picture, int pixel, int key, int place) {
+    private float likeness(int frame, int pixel, int key, int place) {
+        byte[] picture = pictures.get(frame);
         byte[] low = least.get(key);
         byte[] high = greatest.get(key);
         int i = 3 * pixel;
@@ -246,9 +213,8 @@ public final class Background {
                 double scale = 1 / w;
                 double column = u * scale;
                 double row = v * scale;
-                places[i] = column >= 0 && row >= 0 && column < width && row < height
-                        ? ((int) row) * width + (int) column
-                        : -1;
+                boolean inside = column >= 0 && row >= 0 && column < width && row < height;
+                places[i] = inside ? ((int) row) * width + (int) column : -1;
             }
         }
         return places;

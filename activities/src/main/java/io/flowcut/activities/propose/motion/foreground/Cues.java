@@ -1,12 +1,11 @@
 package io.flowcut.activities.propose.motion.foreground;
 
 import io.flowcut.activities.flow.FlowField;
-import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.propose.motion.foreground.MotionEvidence.Evidence;
-import io.flowcut.activities.shots.FrameTokens;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /**
  * All that speaks for or against an object at each pixel of a shot, as {@link FusionNetwork} is shown it. The network learned from
@@ -35,24 +34,20 @@ final class Cues {
     /** The speed of what moves in the shot, in cells a frame. */
     private final float usualSpeed;
 
-    /** @param flows of each frame, on the coarse grid */
-    Cues(ShotForeground shot, List<FlowPair> flows, List<FrameTokens> tokens) {
+    Cues(ShotForeground shot) {
         this.shot = shot;
-        grid = flows.get(0).forward().orElseThrow();
-        along = new AlongFlow(flows);
-        colours = new ShotColours(shot.background().pictures(), shot.objects(), shot.width(), shot.height());
-        objectness = along.carry(t -> onGrid(tokens.get(t).objectness()), OBJECTNESS_FADING, 1);
-        foundBeside = along.carry(
-                t -> PlaneFilter.resize(shot.objects()[t], shot.width(), shot.height(), 1, grid.width(), grid.height()),
-                FOUND_FADING,
-                0);
+        grid = shot.flows().get(0).forward().orElseThrow();
+        along = new AlongFlow(shot.flows());
+        colours = new ShotColours(shot.background().pictures, shot.objects(), shot.width(), shot.height());
+        objectness = along.carry(t -> onGrid(shot.scores().tokens().get(t).objectness()), OBJECTNESS_FADING, 1);
+        IntFunction<float[]> found =
+                t -> PlaneFilter.resize(shot.objects()[t], shot.width(), shot.height(), 1, grid.width(), grid.height());
+        foundBeside = along.carry(found, FOUND_FADING, 0);
         usualSpeed = usualSpeed();
     }
 
     private float[] onGrid(float[] tokens) {
-        return tokens.length == 0
-                ? tokens
-                : PlaneFilter.resize(tokens, shot.columns(), shot.rows(), 1, grid.width(), grid.height());
+        return tokens.length == 0 ? tokens : shot.scores().resized(tokens, grid.width(), grid.height());
     }
 
     private float usualSpeed() {
@@ -72,11 +67,10 @@ final class Cues {
     /** Of each cell, against the camera. */
     private float[] speeds(Evidence frame) {
         float[] speeds = new float[grid.width() * grid.height()];
-        frame.motion().map(FlowField::vectors).ifPresent(vectors -> {
-            for (int i = 0; i < speeds.length; i++) {
-                speeds[i] = (float) FlowField.length(vectors[2 * i], vectors[2 * i + 1]);
-            }
-        });
+        float[] vectors = frame.motion().map(FlowField::vectors).orElseGet(() -> new float[2 * speeds.length]);
+        for (int i = 0; i < speeds.length; i++) {
+            speeds[i] = (float) FlowField.length(vectors[2 * i], vectors[2 * i + 1]);
+        }
         return speeds;
     }
 
@@ -85,9 +79,9 @@ final class Cues {
         Evidence evidence = shot.scores().evidence().get(frame);
         List<float[]> planes = new ArrayList<>();
         planes.add(scaled(shot.objects()[frame], 2, -1));
-        planes.add(scaled(shot.ofGraph(frame), 4 / 3f, -1));
+        planes.add(scaled(shot.scores().pixels(frame, shot.width(), shot.height()), 4 / 3f, -1));
         planes.add(shot.behind()[frame]);
-        planes.add(PlaneFilter.resize(evidence.moving(), shot.columns(), shot.rows(), 1, shot.width(), shot.height()));
+        planes.add(shot.scores().resized(evidence.moving(), shot.width(), shot.height()));
         planes.add(inPixels(shares(speeds(evidence), usualSpeed)));
         planes.add(inPixels(along.followed(frame)));
         planes.add(inPixels(foundBeside[frame]));
@@ -96,7 +90,7 @@ final class Cues {
         for (int away : BESIDE) {
             planes.addAll(differences(frame, away));
         }
-        byte[] picture = shot.background().pictures().get(frame);
+        byte[] picture = shot.background().pictures.get(frame);
         for (int channel = 0; channel < LEVELS.length; channel++) {
             float[] plane = new float[picture.length / 3];
             for (int i = 0; i < plane.length; i++) {
@@ -123,21 +117,19 @@ final class Cues {
 
     /** The smaller and the larger difference from the images so far away: an object has both, the ground that it uncovers one. */
     private List<float[]> differences(int frame, int away) {
+        List<Evidence> evidence = shot.scores().evidence();
         List<float[]> sides = new ArrayList<>();
         for (int other : new int[] {frame - away, frame + away}) {
-            shot.background()
-                    .difference(frame, other, shot.scores().evidence(), grid)
-                    .ifPresent(side -> sides.add(shares(side, DIFFERENCE)));
+            shot.background().difference(frame, other, evidence, grid).ifPresent(sides::add);
         }
+        sides.forEach(side -> shares(side, DIFFERENCE));
         float[] smaller = new float[shot.width() * shot.height()];
         float[] larger = new float[smaller.length];
-        if (!sides.isEmpty()) {
-            float[] one = sides.get(0);
-            float[] other = sides.get(sides.size() - 1);
-            for (int i = 0; i < smaller.length; i++) {
-                smaller[i] = Math.min(one[i], other[i]);
-                larger[i] = Math.max(one[i], other[i]);
-            }
+        float[] one = sides.isEmpty() ? smaller : sides.get(0);
+        float[] other = sides.size() < 2 ? one : sides.get(1);
+        for (int i = 0; i < smaller.length; i++) {
+            smaller[i] = Math.min(one[i], other[i]);
+            larger[i] = Math.max(one[i], other[i]);
         }
         return List.of(smaller, larger);
     }

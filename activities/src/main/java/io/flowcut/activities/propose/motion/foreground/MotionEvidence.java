@@ -8,6 +8,7 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.shots.FrameTokens;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -97,18 +98,15 @@ public final class MotionEvidence {
             float[] moving = new float[frame.rows() * frame.columns()];
             Optional<FlowField> motion = Optional.empty();
             if (one != null) {
-                Path other = next != null && last != null ? last : one;
                 FlowField size = flows.get(t).any().orElseThrow();
-                moving = moving(one, other, size.width(), size.height(), frame);
+                moving = moving(one, last != null ? last : one, size.width(), size.height(), frame);
                 motion = Optional.of(motion(forward[t], backward[t], size));
             }
-            evidence.add(new Evidence(moving, motion, camera(forward[t]), camera(backward[t])));
+            Optional<Homography> on = Optional.ofNullable(forward[t]).map(Side::camera);
+            Optional<Homography> back = Optional.ofNullable(backward[t]).map(Side::camera);
+            evidence.add(new Evidence(moving, motion, on, back));
         }
         return evidence;
-    }
-
-    private static Optional<Homography> camera(@Nullable Side side) {
-        return Optional.ofNullable(side).map(Side::camera);
     }
 
     /** Motion to the next frame, the mean of what both sides say. */
@@ -124,38 +122,36 @@ public final class MotionEvidence {
 
     private static Side side(FlowField flow, FlowField back) {
         int width = flow.width();
-        int height = flow.height();
-        int cells = width * height;
-        float[] vectors = flow.vectors();
-        float[] error = new float[cells];
-        boolean[] trusted = new boolean[cells];
-        BilinearSampler target = new BilinearSampler(width, height);
-        int trust = 0;
-        for (int y = 0, i = 0; y < height; y++) {
+        float[] error = new float[width * flow.height()];
+        BitSet trusted = new BitSet();
+        BilinearSampler target = new BilinearSampler(width, flow.height());
+        for (int y = 0, i = 0; y < flow.height(); y++) {
             for (int x = 0; x < width; x++, i++) {
-                float dx = vectors[2 * i];
-                float dy = vectors[2 * i + 1];
+                float dx = flow.vectors()[2 * i];
+                float dy = flow.vectors()[2 * i + 1];
                 target.moveTo(x + dx, y + dy);
-                float bx = target.value(back.vectors(), 2, 0);
-                float by = target.value(back.vectors(), 2, 1);
-                double off = FlowField.length(dx + bx, dy + by);
+                double off = FlowField.length(
+                        dx + target.value(back.vectors(), 2, 0), dy + target.value(back.vectors(), 2, 1));
                 error[i] = (float) off;
-                trusted[i] = off < 0.1 + 0.1 * FlowField.length(dx, dy);
-                trust += trusted[i] ? 1 : 0;
+                trusted.set(i, off < 0.1 + 0.1 * FlowField.length(dx, dy));
             }
         }
         Homography camera =
-                trust < FEWEST_TRUSTED ? Homography.IDENTITY : CameraMotion.of(flow, (x, y) -> trusted[y * width + x]);
+                trusted.cardinality() < FEWEST_TRUSTED ? Homography.IDENTITY : CameraMotion.of(flow, trusted::get);
         return new Side(flow, camera, camera.residual(flow), error);
     }
 
+    /** The last frame has no side forward, and the first none backward. */
     private static @Nullable Path follow(@Nullable Side[] sides, int frame, int step) {
-        Side start = sides[frame];
-        if (start == null) {
+        List<Side> way = new ArrayList<>();
+        for (int t = frame; way.size() < REACH && sides[t] != null; t += step) {
+            way.add(sides[t]);
+        }
+        if (way.isEmpty()) {
             return null;
         }
-        int width = start.flow().width();
-        int height = start.flow().height();
+        int width = way.get(0).flow().width();
+        int height = way.get(0).flow().height();
         int cells = width * height;
         BilinearSampler place = new BilinearSampler(width, height);
         Path path = new Path(new float[cells], new float[cells], new float[cells], new boolean[cells]);
@@ -169,11 +165,8 @@ public final class MotionEvidence {
             float error = 0;
             int steps = 0;
             boolean inside = true;
-            for (int t = frame; steps < REACH && inside && t >= 0 && t < sides.length; t += step) {
-                Side side = sides[t];
-                if (side == null) {
-                    break;
-                }
+            for (; steps < way.size() && inside; steps++) {
+                Side side = way.get(steps);
                 place.moveTo(x, y);
                 dx += place.value(side.residual(), 2, 0);
                 dy += place.value(side.residual(), 2, 1);
@@ -184,7 +177,6 @@ public final class MotionEvidence {
                 wayY += stepY;
                 x += stepX;
                 y += stepY;
-                steps++;
                 inside = x >= 0 && y >= 0 && x <= width - 1 && y <= height - 1;
             }
             path.motion()[i] = (float) FlowField.length(dx, dy) / steps;

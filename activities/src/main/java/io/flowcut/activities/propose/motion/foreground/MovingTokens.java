@@ -4,8 +4,10 @@ import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.shots.FrameTokens;
+import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.ShotChanges;
 import io.flowcut.workflows.config.InstancesConfig;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,28 +34,19 @@ public record MovingTokens(int rows, int columns, float[] values) {
         }
         List<Integer> shots = changes.finish();
         List<MovingTokens> moving = new ArrayList<>(frames);
-        for (int shot = 0; shot < shots.size(); shot++) {
-            int first = shots.get(shot);
-            int end = shot + 1 < shots.size() ? shots.get(shot + 1) : frames;
-            moving.addAll(ofShot(flows.subList(first, end), pictures.subList(first, end)));
-        }
-        return moving;
-    }
-
-    private static List<MovingTokens> ofShot(List<FlowPair> flows, List<FrameTokens> pictures) {
-        Optional<TokenScores> scores = TokenScores.of(flows, pictures, InstancesConfig.DEFAULT, () -> {});
-        List<MovingTokens> moving = new ArrayList<>(pictures.size());
-        for (int t = 0; t < pictures.size(); t++) {
-            FrameTokens frame = pictures.get(t);
-            float[] values = new float[frame.rows() * frame.columns()];
-            if (scores.isPresent()) {
-                float[] found = scores.get().values()[t];
-                for (int i = 0; i < values.length; i++) {
-                    values[i] = (float)
-                            Math.min(1, Math.max(0, found[i] / scores.get().border() - 0.5));
+        for (int index = 0; index < shots.size(); index++) {
+            FrameRange shot = PartWriter.shot(shots, index, frames);
+            List<FrameTokens> own = pictures.subList(shot.first(), shot.end());
+            Optional<TokenScores> scores =
+                    TokenScores.of(flows.subList(shot.first(), shot.end()), own, InstancesConfig.DEFAULT, () -> {});
+            for (int t = 0; t < own.size(); t++) {
+                float[] values = new float[own.get(t).rows() * own.get(t).columns()];
+                for (int i = 0; scores.isPresent() && i < values.length; i++) {
+                    double share = scores.get().values()[t][i] / scores.get().border();
+                    values[i] = (float) Math.min(1, Math.max(0, share - 0.5));
                 }
+                moving.add(new MovingTokens(own.get(t).rows(), own.get(t).columns(), values));
             }
-            moving.add(new MovingTokens(frame.rows(), frame.columns(), values));
         }
         return moving;
     }

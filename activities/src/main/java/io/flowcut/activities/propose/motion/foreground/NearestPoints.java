@@ -25,10 +25,7 @@ final class NearestPoints {
     /** @param axes the numbers of its points, axis by axis */
     private record Leaf(int first, float[][] axes) implements Node {}
 
-    /**
-     * @param points {@code length} numbers each
-     * @param among those that can be found, at least one
-     */
+    /** Each point has {@code length} numbers. Only those {@code among} can be found, of which there is at least one. */
     NearestPoints(float[] points, int length, int[] among) {
         this.points = points;
         this.length = length;
@@ -80,8 +77,10 @@ final class NearestPoints {
 
     /** One search after the other. Not thread-safe. */
     final class Search {
-        private final float[] nearest;
-        private final int[] which;
+        /** The squares of the distances of the points that were found, the nearest first, and these points. */
+        final float[] nearest;
+
+        final int[] which;
         private final float[] squares = new float[LEAF];
 
         /** Along each axis, the square of the distance to the part of the tree that is looked at. */
@@ -104,16 +103,6 @@ final class NearestPoints {
                 found++;
             }
             return found;
-        }
-
-        /** One that was found, the nearest first. */
-        int point(int rank) {
-            return which[rank];
-        }
-
-        /** The square of its distance. */
-        float square(int rank) {
-            return nearest[rank];
         }
 
         private void visit(Node node, float least) {

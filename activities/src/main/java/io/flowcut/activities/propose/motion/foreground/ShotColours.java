@@ -24,10 +24,7 @@ final class ShotColours {
     /** By frame: how many pixels around objects have each colour, then how many inside of them. */
     private final int[][] counts;
 
-    /**
-     * @param pictures in Lab
-     * @param objects by frame and pixel: above 0.5 is an object
-     */
+    /** The images are in Lab, and a pixel of {@code objects} above 0.5 is an object. */
     ShotColours(List<byte[]> pictures, float[][] objects, int width, int height) {
         this.pictures = pictures;
         counts = new int[objects.length][2 * BINS];

@@ -60,16 +60,13 @@ final class ShotGraph {
         targets = new int[frames * tokens * EDGES];
         weights = new float[targets.length];
         Arrays.fill(targets, -1);
-        float[] places = places();
         joinNeighbours();
-        joinAlike(places);
+        joinAlike(places());
         degrees = new double[frames * tokens];
-        for (int i = 0, edge = 0; i < degrees.length; i++) {
-            for (int k = 0; k < EDGES; k++, edge++) {
-                if (targets[edge] >= 0) {
-                    degrees[i] += weights[edge];
-                    degrees[targets[edge]] += weights[edge];
-                }
+        for (int edge = 0; edge < targets.length; edge++) {
+            if (targets[edge] >= 0) {
+                degrees[edge / EDGES] += weights[edge];
+                degrees[targets[edge]] += weights[edge];
             }
         }
     }
@@ -94,10 +91,10 @@ final class ShotGraph {
         return places;
     }
 
-    private static float alike(float[] a, int i, float[] b, int j) {
+    private static float alike(float[] colours, int i, int j) {
         float square = 0;
         for (int k = 0; k < 3; k++) {
-            float difference = a[FrameTokens.CHANNELS * i + k] - b[FrameTokens.CHANNELS * j + k];
+            float difference = colours[FrameTokens.CHANNELS * i + k] - colours[FrameTokens.CHANNELS * j + k];
             square += difference * difference;
         }
         return (float) Math.exp(-square / (2 * COLOUR * COLOUR));
@@ -112,7 +109,7 @@ final class ShotGraph {
                     int y = i / columns + BESIDE[k][1];
                     if (x >= 0 && x < columns && y < rows) {
                         int j = y * columns + x;
-                        join(t * tokens + i, k, t * tokens + j, alike(colours, i, colours, j));
+                        join(t * tokens + i, k, t * tokens + j, alike(colours, i, j));
                     }
                 }
             }
@@ -137,8 +134,8 @@ final class ShotGraph {
             for (int i = t * tokens; i < (t + 1) * tokens; i++) {
                 int found = search.around(i, FARTHEST);
                 for (int k = 0; k < found; k++) {
-                    if (search.point(k) != i) {
-                        join(i, BESIDE.length + k, search.point(k), (float) Math.exp(-search.square(k) / 2));
+                    if (search.which[k] != i) {
+                        join(i, BESIDE.length + k, search.which[k], (float) Math.exp(-search.nearest[k] / 2));
                     }
                 }
             }
@@ -150,38 +147,32 @@ final class ShotGraph {
         weights[from * EDGES + edge] = weight;
     }
 
-    /**
-     * @param scores for each frame and token, from 0 to 1
-     * @param trust how much each of them counts, above 0
-     * @return what follows for each token, from 0 to 1
-     */
+    /** What follows for each frame and token from scores between 0 and 1, and from the trust in these, which is above 0. */
     float[][] spread(float[][] scores, float[][] trust) {
-        int all = frames * tokens;
-        double[] x = new double[all];
-        double[] own = new double[all];
-        double[] residual = new double[all];
-        for (int i = 0; i < all; i++) {
-            x[i] = scores[i / tokens][i % tokens];
-            own[i] = trust[i / tokens][i % tokens];
-        }
-        double[] product = new double[all];
-        multiply(x, own, product);
-        double squares = 0;
-        for (int i = 0; i < all; i++) {
-            residual[i] = own[i] * x[i] - product[i];
-            squares += own[i] * own[i] * x[i] * x[i];
-        }
-        conjugateGradients(x, own, residual, product, ACCURACY * ACCURACY * squares);
+        double[] x = new double[degrees.length];
+        double[] own = new double[x.length];
+        Arrays.setAll(x, i -> scores[i / tokens][i % tokens]);
+        Arrays.setAll(own, i -> trust[i / tokens][i % tokens]);
+        conjugateGradients(x, own);
         float[][] spread = new float[frames][tokens];
-        for (int i = 0; i < all; i++) {
+        for (int i = 0; i < x.length; i++) {
             spread[i / tokens][i % tokens] = (float) Math.min(1, Math.max(0, x[i]));
         }
         return spread;
     }
 
-    /** With Jacobi's preconditioner: landmarks have many more edges than other tokens. */
-    private void conjugateGradients(double[] x, double[] own, double[] residual, double[] product, double wanted) {
+    /** Turns the scores x into the solution. With Jacobi's preconditioner: landmarks have many more edges than other tokens. */
+    private void conjugateGradients(double[] x, double[] own) {
+        double[] residual = new double[x.length];
+        double[] product = new double[x.length];
         double[] direction = new double[x.length];
+        multiply(x, own, product);
+        double squares = 0;
+        for (int i = 0; i < x.length; i++) {
+            residual[i] = own[i] * x[i] - product[i];
+            squares += own[i] * own[i] * x[i] * x[i];
+        }
+        double wanted = ACCURACY * ACCURACY * squares;
         double left = precondition(residual, own, direction);
         for (int iteration = 0; iteration < MOST_ITERATIONS && dot(residual, residual) > wanted; iteration++) {
             multiply(direction, own, product);

@@ -11,6 +11,7 @@ import io.flowcut.activities.propose.motion.foreground.MovingTokens;
 import io.flowcut.activities.testing.FakeVideo;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -79,7 +80,11 @@ class FeaturesStepTest {
     private List<FrameFeatures> features(FakeVideo source, int first, int end, FramePairing pairing) {
         FrameRange chunk = new FrameRange(first, end);
         FeaturesStep step = new FeaturesStep(
-                source.info(), source.open(), StepRecords.open(flow(pairing, chunk)), List.of(), FakeExtractor::new);
+                source.info(),
+                source.open(),
+                StepRecords.open(flow(pairing, chunk)),
+                Collections.emptyIterator(),
+                new FakeExtractor());
         List<FrameFeatures> features =
                 StepRecords.of(step, chunk).stream().map(FrameFeatures::decode).toList();
         assertThat(source.stillOpen()).isZero();
@@ -132,7 +137,8 @@ class FeaturesStepTest {
         };
         List<byte[]> flow = flow(new FramePairing(12, 1, false), chunk);
         StepRecords.of(
-                new FeaturesStep(video.info(), video.open(), StepRecords.open(flow), moving, () -> extractor), chunk);
+                new FeaturesStep(video.info(), video.open(), StepRecords.open(flow), moving.iterator(), extractor),
+                chunk);
         assertThat(seen).containsExactly(0.2f, 0.3f, 0.4f);
     }
 }

@@ -1,7 +1,6 @@
 package io.flowcut.activities.propose.cuts.ncut;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.offset;
 
 import io.flowcut.activities.propose.cuts.ncut.LanczosEigensolver.Eigenvector;
@@ -57,7 +56,7 @@ class LanczosEigensolverTest {
             Eigenvector before = solve(graph);
             graph.mask(mask);
             compare(dense, solve(graph));
-            compare(dense, new LanczosEigensolver(tokens).process(graph, before.values()));
+            compare(dense, LanczosEigensolver.solve(graph, before.values()));
         }
     }
 
@@ -87,11 +86,11 @@ class LanczosEigensolverTest {
             }
         }
         DenseGraph dense = new DenseGraph(joined, 1e-9);
-        LanczosEigensolver solver = new LanczosEigensolver(700);
-        Eigenvector eigenvector = solver.process(dense.bits(), new double[700]);
+        Eigenvector eigenvector = LanczosEigensolver.solve(dense.bits(), new double[700]);
         assertThat(eigenvector.products()).isGreaterThan(60);
         // Nothing of a solution that took restarts may be left for the next.
-        assertThat(solver.process(dense.bits(), new double[700]).values()).isEqualTo(eigenvector.values());
+        assertThat(LanczosEigensolver.solve(dense.bits(), new double[700]).values())
+                .isEqualTo(eigenvector.values());
         assertThat(eigenvector.converged()).isTrue();
         assertThat(residual(dense, eigenvector)).isLessThan(1e-7);
         // The second vector of a path falls from one end to the other and so is cut in the middle.
@@ -115,16 +114,8 @@ class LanczosEigensolverTest {
         assertThat(eigenvector.values()[11]).isEqualTo(eigenvector.values()[70]);
     }
 
-    @Test
-    void refusesGraphsThatItWasNotMadeFor() {
-        AffinityGraph graph = DenseGraph.random(5, 1, 1, 1e-5, new Random(1)).bits();
-        LanczosEigensolver solver = new LanczosEigensolver(6);
-        assertThatThrownBy(() -> solver.process(graph, new double[5])).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new LanczosEigensolver(1)).isInstanceOf(IllegalArgumentException.class);
-    }
-
     private static Eigenvector solve(AffinityGraph graph) {
-        return new LanczosEigensolver(graph.tokens()).process(graph, new double[graph.tokens()]);
+        return LanczosEigensolver.solve(graph, new double[graph.tokens()]);
     }
 
     private static boolean compare(DenseGraph dense) {

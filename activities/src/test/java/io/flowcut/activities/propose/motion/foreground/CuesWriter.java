@@ -35,7 +35,7 @@ public final class CuesWriter {
         Optional<ShotForeground> shot =
                 ShotForeground.of(clip.cells(), clip.tokens(), clip.background(), InstancesConfig.DEFAULT, () -> {});
         if (shot.isPresent()) {
-            write(shot.get(), new Cues(shot.get(), clip.cells(), clip.tokens()), file);
+            write(shot.get(), new Cues(shot.get()), file);
         }
     }
 

@@ -43,7 +43,7 @@ class FusionTest {
         ShotForeground found = ShotForeground.of(
                         shot.cells(), tokens, shot.background(), InstancesConfig.DEFAULT, () -> {})
                 .orElseThrow();
-        float[][] objects = fusion.process(found, shot.cells(), tokens);
+        float[][] objects = fusion.process(found);
         return IntStream.range(0, objects.length)
                 .mapToObj(t -> shot.means(t, objects[t], found.height(), found.width()))
                 .toList();
@@ -73,7 +73,7 @@ class FusionTest {
         ShotForeground found = ShotForeground.of(
                         shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, () -> {})
                 .orElseThrow();
-        assertThat(fusion.process(found, shot.cells(), shot.tokens())).isSameAs(found.objects());
+        assertThat(fusion.process(found)).isSameAs(found.objects());
     }
 
     @Test
@@ -100,8 +100,7 @@ class FusionTest {
                         shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, () -> {})
                 .orElseThrow();
         double byRules = overlap(found, found.objects(), truth);
-        assertThat(overlap(found, fusion.process(found, shot.cells(), shot.tokens()), truth))
-                .isGreaterThan(Math.max(0.75, byRules + 0.03));
+        assertThat(overlap(found, fusion.process(found), truth)).isGreaterThan(Math.max(0.75, byRules + 0.03));
     }
 
     private static double overlap(ShotForeground shot, float[][] objects, List<Path> truth) {

@@ -32,7 +32,7 @@ class NearestPointsTest {
                     .toArray();
             assertThat(search.around(asked, 100)).isEqualTo(4);
             for (int rank = 0; rank < 4; rank++) {
-                double found = square(points, asked, search.point(rank));
+                double found = square(points, asked, search.which[rank]);
                 assertThat(found).isBetween(all[rank], 3 * all[rank]);
                 exact += found == all[rank] ? 1 : 0;
             }

@@ -3,12 +3,13 @@ package io.flowcut.activities.propose.motion.foreground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.shots.FrameTokens;
+import io.flowcut.workflows.config.InstancesConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A square that moves, and a corner of the picture that is no part of it. */
-class MotionAndObjectnessTest {
+class TokenScoresTest {
     private static final PannedShot SHOT = new PannedShot(2, 80, 83, 86, 86, 86, 86);
 
     private static boolean isCorner(double x, double y) {
@@ -39,7 +40,7 @@ class MotionAndObjectnessTest {
                             places(first, 0, look),
                             new float[0]));
         }
-        float[][] objects = new MotionAndObjectness(moving, tokens).process(new ShotGraph(tokens)::spread);
+        float[][] objects = TokenScores.combined(moving, tokens, InstancesConfig.DEFAULT);
         int last = moving.length - 1;
         double square = SHOT.means(last, objects[last], first.rows(), first.columns())[0];
         double sum = 0;
